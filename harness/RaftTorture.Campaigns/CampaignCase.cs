@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using RaftTorture.Lockstep;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
@@ -33,8 +34,11 @@ public sealed record CampaignCase(int Number, string World, string System, strin
     /// <summary>The rules that a further case of <c>rules</c> tests, because they are still undecided; null for all rules.</summary>
     public IReadOnlyList<string>? Rules { get; init; }
 
-    /// <summary>The episodes that earlier searches have tried, which a case of <c>fuzz</c> therefore tries last.</summary>
+    /// <summary>The episodes, rules or real-time situations that earlier cases and validations have tried. They come last.</summary>
     public IReadOnlyList<string> Tried { get; init; } = [];
+
+    /// <summary>For a sweep of rules: the tests that earlier sweeps of this validation have passed, and that need not run again.</summary>
+    public IReadOnlyList<LedgerEntry> Passed { get; init; } = [];
 
     /// <summary>The ids of expected or explained findings, with which a case of <c>fuzz</c> compares its failures.</summary>
     public IReadOnlyList<string> Explained { get; init; } = [];

@@ -60,7 +60,7 @@ public sealed record CampaignPlan
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<KnownFinding>? Known { get => _known ?? Defaults?.Known; init => _known = value; }
 
-    /// <summary>The <see cref="TriedFaults"/> of earlier validations; null for none.</summary>
+    /// <summary>The <see cref="TriedTests"/> of earlier validations; null for none.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? Tried { get => field ?? Defaults?.Tried; init; }

@@ -81,7 +81,8 @@ public sealed record KnownFinding(string World, string System, string Signature,
         [.. episodes.SelectMany(episode => (string[])["--episode", episode]), .. Flag("--snapshot-threshold", snapshotThreshold)];
 
     /// <summary>The <see cref="Flags"/> of a finding in the scenario of a rule.</summary>
-    public static string[] FlagsOf(Rule rule, int? trial) => ["--rule", rule.Name, .. Flag("--trial", trial)];
+    public static string[] FlagsOf(Rule rule, int? trial, params IReadOnlyList<string> after) =>
+        ["--rule", rule.Name, .. Flag("--trial", trial), .. after is [] ? [] : (string[])["--after-rule", string.Join(',', after)]];
 
     /// <summary>Records how to replay a finding of a campaign, and how often it has failed so far.</summary>
     public static KnownFinding Create(Finding bug, CampaignSummary outcome)
@@ -122,6 +123,7 @@ public sealed record KnownFinding(string World, string System, string Signature,
             Episodes = [.. flags["--episode"].Select(Episode.Parse)],
             Rule = Rule.Find(flags["--rule"].FirstOrDefault()),
             Trial = Number("--trial"),
+            AfterRules = [.. flags["--after-rule"].SelectMany(tests => tests.Split(','))],
             RepeatShare = isRetest || IsSaved ? 1 : ValidationSchedule.RepeatShareOfReplays,
             SnapshotThreshold = Number("--snapshot-threshold"),
             Trigger = IsSaved || Method == Campaigns.Method.Rules || Trigger is { IsTested: true } ? Trigger : null,

@@ -13,6 +13,11 @@ internal sealed class ValidationCoverage(CampaignPlan plan, ILookup<Method, Case
 
     public IReadOnlyList<TestedItem> Rules => field ??= Merge(Method.Rules);
 
+    /// <summary>The cases of rules that have passed, and have not been inconclusive since.</summary>
+    public IEnumerable<LedgerEntry> PassedRuleCases => ledger[Method.Rules].Entries.Where(entry =>
+        entry.Outcome is TrialOutcome.Passed { CountsForSubject: true }
+        && ledger[Method.Rules].InconclusiveOf(entry.Subject).All(open => open.Trial != entry.Trial));
+
     public IReadOnlyList<TestedItem> Activities => field ??= Merge(Method.Fuzz);
 
     public IReadOnlyList<TestedItem> CrashPoints => field ??= Merge(Method.Points);

@@ -22,8 +22,9 @@ public interface ICaseSchedule
 /// <summary>Fits the cases of a <see cref="Validation"/> into its budget.</summary>
 /// <remarks>
 /// The search begins together with the rules, and gets the cores that they leave. Real-time runs mostly wait, and follow the rules beside
-/// the search. With room for only one case, all come in the order of their numbers, until undecided rules need the rest of the time. The
-/// check and the points run alone. So does the repeat of an unresolved run, for which the sweep leaves time at the end.
+/// the search. Slow rules pause for the first run, and then continue. With room for only one case, all come in the order of their numbers,
+/// except that a run starts in the first half and undecided rules get the rest of the time. The check and the points run alone. So does
+/// the repeat of an inconclusive run, for which the sweep leaves time at the end.
 /// </remarks>
 public sealed class ValidationSchedule : ICaseSchedule
 {
@@ -48,8 +49,11 @@ public sealed class ValidationSchedule : ICaseSchedule
     /// <summary>The most that the rules get while they share the cores with the search. The rest is for the real-time runs.</summary>
     private const double RulesShare = 0.7;
 
+    /// <summary>The share of the budget after which the first real-time run is due.</summary>
+    private const double FirstRunShare = 0.45;
+
     /// <summary>Shares of the budget: no known finding begins after the first, and all that still runs is ended after the second.</summary>
-    private const double KnownShare = 0.5, Overtime = 1.03;
+    private const double KnownShare = 0.35, Overtime = 1.03;
 
     /// <summary>The share in which a known finding gets further replays after its first. The methods need the rest.</summary>
     private const double FurtherReplayShare = 0.2;
@@ -98,6 +102,11 @@ public sealed class ValidationSchedule : ICaseSchedule
     private int RunSeconds => Validation.TimeLimitSeconds(_plan, Method.Run);
 
     private double BudgetSeconds => 60.0 * _plan.BudgetMinutes;
+
+    /// <summary>Infinite if a real-time run has begun, or none is planned.</summary>
+    private double SecondsUntilFirstRun => _begun.Contains(Method.Run) || !_open.Exists(each => each.Method == Method.Run)
+        ? double.PositiveInfinity
+        : (FirstRunShare * BudgetSeconds) - Elapsed.TotalSeconds;
 
     /// <summary>Without the time that is kept for shrinking.</summary>
     private double SecondsLeft => (BudgetSeconds * (KeepsTimeToShrink ? 1 - ShrinkShare : 1)) - Elapsed.TotalSeconds;
@@ -178,6 +187,7 @@ public sealed class ValidationSchedule : ICaseSchedule
         if (running.Count == 0 && (limit == 1 || !ahead.Any()))
         {
             return _open is not [var next, ..] ? null
+                : DelaysFirstRun(next) ? _open.Find(each => each.Method == Method.Run)
                 : LeavesNoTimeForRules(next) ? _open.Find(each => each.Method == Method.Rules) ?? next
                 : next;
         }
@@ -207,9 +217,12 @@ public sealed class ValidationSchedule : ICaseSchedule
             runs.SelectMany(run => run.Coverage ?? []).Where(each => each.WhyNot is null).DistinctBy(each => each.Name).Count();
     }
 
-    /// <summary>Whether undecided rules get another sweep beside the search. They must leave the time for a first run.</summary>
-    private bool MayRetryRules() => OpenRules() is [_, ..] open && Coverage.ResultsOf(Method.Rules).Count <= MaxRetriesOfRules
-        && SecondsLeft > (_begun.Contains(Method.Run) ? OverheadSeconds : SecondsFor(open) + RunSeconds + _runOverheadSeconds);
+    /// <summary>Whether undecided rules get another sweep beside the search. The first real-time run comes before that.</summary>
+    private bool MayRetryRules() => OpenRules() is [_, ..] && Coverage.ResultsOf(Method.Rules).Count <= MaxRetriesOfRules
+        && SecondsLeft > OverheadSeconds && double.IsInfinity(SecondsUntilFirstRun);
+
+    private bool DelaysFirstRun(CampaignCase next) =>
+        next is { Method: Method.Fuzz, Known: null } && Validation.TimeLimitSeconds(_plan, Method.Fuzz) > SecondsUntilFirstRun;
 
     /// <returns>The case with its time limit and with what is known so far; null if it is skipped.</returns>
     private CampaignCase? Fit(CampaignCase each, bool isSideBySide)
@@ -227,6 +240,8 @@ public sealed class ValidationSchedule : ICaseSchedule
         // Each search counts the steps anew, so it goes on to the end if it keeps no other method waiting.
         if (isSideBySide && !_plan.HasPoints && (method == Method.Rules || (method == Method.Fuzz && _begun.Contains(Method.Rules))))
             seconds = Math.Max(seconds, (int)(SecondsLeft * (method == Method.Rules ? RulesShare : 1)));
+        if (method == Method.Rules)
+            seconds = (int)Math.Min(seconds, Math.Max(OverheadSeconds, SecondsUntilFirstRun));
 
         // The first case of each method begins however late it is. A shortened run would end before most of its faults.
         var isFirst = !_begun.Contains(method);
@@ -241,6 +256,8 @@ public sealed class ValidationSchedule : ICaseSchedule
         return method switch
         {
             Method.Rules when !isFirst => WithOpenRules(each),
+            Method.Rules => each with { Tried = TriedTests.RulesAfter(SoFar) },
+            Method.Run => each with { Tried = TriedTests.SituationsAfter(SoFar) },
             Method.Fuzz => each with
             {
                 Tried = [.. TriedFaults.Episodes(_plan.Tried), .. Coverage.Activities.SelectMany(activity => activity.Tried)],
@@ -277,7 +294,10 @@ public sealed class ValidationSchedule : ICaseSchedule
         return each with { TimeLimitSeconds = known.TimeLimitSeconds ?? RunSeconds };
     }
 
-    private string[] OpenRules() => [.. Verdict.OpenRules];
+    /// <summary>The undecided rules that get another sweep. Failed setups are retried only while the verdict is open.</summary>
+    private string[] OpenRules() => [.. Verdict.OpenRules.Where(rule => !Verdict.HasUnexpected || LackedTime(rule))];
+
+    private bool LackedTime(string rule) => Coverage.Rules.Any(item => item.Name == rule && item.LackedTime);
 
     /// <summary>Whether a case that the verdict does not wait for would take the time that undecided rules need.</summary>
     private bool LeavesNoTimeForRules(CampaignCase next) =>
@@ -293,7 +313,13 @@ public sealed class ValidationSchedule : ICaseSchedule
         if (Coverage.Rules.Count == 0 || (_plan.HasPoints && searches > 0 && searches % RoundsBetweenRules == 0))
             return each;
         var open = OpenRules();
-        return open is [] ? null : each with { Rules = open, TimeLimitSeconds = Math.Min(each.TimeLimitSeconds!.Value, SecondsFor(open)) };
+        return open is [] ? null : each with
+        {
+            Rules = open,
+            Passed = [.. Coverage.PassedRuleCases.Where(pass => open.Contains(pass.Subject))],
+            Tried = TriedTests.RulesAfter(SoFar),
+            TimeLimitSeconds = open.Any(LackedTime) ? each.TimeLimitSeconds : Math.Min(each.TimeLimitSeconds!.Value, SecondsFor(open)),
+        };
     }
 
     private int SecondsFor(string[] rules) =>

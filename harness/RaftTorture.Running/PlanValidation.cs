@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using RaftTorture.Checking.Transactions;
 using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Scenarios.Plans;
@@ -49,12 +50,16 @@ public static class PlanValidation
             yield return $"a username, an ssh key and an ssh configuration are for --world {WorldCatalog.Ssh}";
         if (plan.Revision is < 1 or > PlanDefaults.LatestRevision)
             yield return $"unknown revision {plan.Revision}: this version of raft-torture has 1 to {PlanDefaults.LatestRevision}";
+        foreach (var name in (plan.DeferredSituations ?? []).Except(Coverage.SituationNames))
+            yield return $"unknown situation '{name}': choose from {string.Join(", ", Coverage.SituationNames)}";
         foreach (var problem in Messages(plan).Concat(Rules(plan)))
             yield return problem;
     }
 
     private static IEnumerable<string> Rules(Plan plan)
     {
+        if (plan is { AfterRules: not null, Trial: null })
+            yield return "--after-rule needs --rule and --trial";
         if (!plan.Traits().IsStepped)
         {
             if (plan.Rules is not null || plan.Trial is not null)

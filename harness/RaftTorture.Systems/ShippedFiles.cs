@@ -18,7 +18,8 @@ internal static class ShippedFiles
 
     /// <summary>The names of the files in a folder, without their extension, in order.</summary>
     public static ImmutableArray<string> NamesIn(string folder) => Directory.Exists(PathOf(folder))
-        ? [.. Directory.EnumerateFileSystemEntries(PathOf(folder)).Select(path => Path.GetFileNameWithoutExtension(path)).Distinct().Order()]
+        ? [.. Directory.EnumerateFileSystemEntries(PathOf(folder)).Select(path => Path.GetFileNameWithoutExtension(path))
+            .Distinct().Order()]
         : [];
 
     /// <summary>The user's file if it exists, otherwise the shipped plan or campaign of that name, if there is one.</summary>

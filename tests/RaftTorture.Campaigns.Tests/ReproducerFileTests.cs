@@ -21,6 +21,7 @@ public class ReproducerFileTests : ValidationFixture
             KnownFinding.FlagsOf(["members/join", "take-snapshot/leader: power-cut at disk 2"], 100) },
         Base with { Method = Method.Fuzz, Signature = "no-election-after-snapshot-and-power-cut", Flags = ["--episode", "walk/three"] },
         Base with { Method = Method.Rules, Flags = KnownFinding.FlagsOf(Rule.Find("durable-entry")!, 2) },
+        Base with { Method = Method.Rules, Flags = KnownFinding.FlagsOf(Rule.Find("old-leader")!, 0, "one-vote/0", "up-to-date/1") },
         Base with { Method = Method.Run, Workload = "set", Nemesis = "paced,kill", Nodes = 4, TimeLimitSeconds = 60 },
         Base with { Method = Method.Run, Seed = 1, Plan = "seed: 3\nscenario:\n- kill leader\n" },
         Base with { Method = Method.Check, Seed = 1 },
@@ -54,6 +55,7 @@ public class ReproducerFileTests : ValidationFixture
     [TestCase("id: a\nplan: {seed: 1, sleep: 2}", 2)]
     [TestCase("id: a\nrun: {node-count: 0}", 2)]
     [TestCase("id: a\nrule: majority\n\ttrial: 1", 3)]
+    [TestCase("id: a\nrule: old-leader\nafter-rules: [one-vot/0]", 3)]
     [TestCase("", 1)]
     public void A_malformed_reproducer_is_refused_with_its_line(string yaml, int line)
     {

@@ -106,8 +106,8 @@ public class RetestTests : ValidationFixture
         await RetestAsync(_ => null);
 
         var after = TrendFile.Continue(Trend, Campaign);
-        Assert.That(
-            (after.FirstSeed, after.Tried!.Single(), after.Known!.Single().PassesLeft), Is.EqualTo((next.FirstSeed, next.Tried![0], 1)));
+        Assert.That((after.FirstSeed, after.Known!.Single().PassesLeft), Is.EqualTo((next.FirstSeed, 1)));
+        Assert.That(after.Tried, Is.Not.Empty.And.EqualTo(next.Tried));
     }
 
     /// <summary>Both findings had the broad id. The one that sorts first is not the one that its stored replay shows.</summary>

@@ -2,7 +2,9 @@ using System.Xml.Linq;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Methods;
+using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
+using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns.Tests;
@@ -15,7 +17,7 @@ public class ValidationTests : ValidationFixture
     {
         var outcome = await PlayAsync(_ => null);
 
-        Assert.That(Played.Select(each => each.Method).Distinct(), Is.EqualTo([Method.Check, Method.Rules, Method.Fuzz, Method.Run]));
+        Assert.That(Played.Select(each => each.Method).Distinct(), Is.EqualTo([Method.Check, Method.Rules, Method.Run, Method.Fuzz]));
         Assert.That(Played.Sum(each => each.Method == Method.Check ? 0 : each.TimeLimitSeconds), Is.InRange(570, 600));
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
         Assert.That(outcome.Summary, Does.Match(
@@ -85,7 +87,7 @@ public class ValidationTests : ValidationFixture
     {
         var outcome = await PlayAsync(each => each.Method == Method.Check ? Found(each, Seen("follower-read")) : null);
 
-        Assert.That(Played.Select(each => each.Method).Distinct(), Is.EqualTo([Method.Check, Method.Rules, Method.Fuzz, Method.Run]));
+        Assert.That(Played.Select(each => each.Method).Distinct(), Is.EqualTo([Method.Check, Method.Rules, Method.Run, Method.Fuzz]));
         Assert.That((outcome.Validity, outcome.Findings.Single().Id), Is.EqualTo((Validity.Invalid, "follower-read")));
     }
 
@@ -167,17 +169,53 @@ public class ValidationTests : ValidationFixture
         Assert.That(schedule.TakeNext([rules, search], limit: 3), Is.Null);
     }
 
-    [TestCase(Validity.Valid, 0)]
-    [TestCase(Validity.Unknown, 2)]
-    public void Undecided_rules_get_two_more_sweeps_beside_the_search_and_then_the_runs_begin(Validity rule, int retries)
+    [TestCase(Validity.Valid, "Rules Run Run Run Run")]
+    [TestCase(Validity.Unknown, "Rules Run Rules Rules Run")]
+    public void Undecided_rules_get_two_more_sweeps_after_the_first_run(Validity rule, string order)
     {
         var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => TimeSpan.Zero);
-        var ((next, search), sweeps) = (BeginSweeps(schedule), 0);
+        var ((next, search), methods) = (BeginSweeps(schedule), new List<Method?>());
 
-        for (; next.Method == Method.Rules; sweeps++, next = schedule.TakeNext([search], limit: 2)!)
-            schedule.Add(next, Tested(next, new TestedItem("one-vote", rule, "seen")));
+        for (; methods.Count < 5; methods.Add(next.Method), next = schedule.TakeNext([search], limit: 2)!)
+            schedule.Add(next, next.Method == Method.Run ? ScriptedPlayer.Valid(next) : Tested(next, Held with { Validity = rule }));
 
-        Assert.That((sweeps - 1, next.Method), Is.EqualTo((retries, Method.Run)));
+        Assert.That(string.Join(' ', methods), Is.EqualTo(order));
+    }
+
+    [Test]
+    public void Slow_rules_pause_for_a_run_in_the_first_half_and_then_continue_with_their_open_cases()
+    {
+        var now = TimeSpan.Zero;
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => now);
+        var (rules, search) = BeginSweeps(schedule);
+        var pass = new LedgerEntry("up-to-date", new TrialOutcome.Passed()) { Trial = "a shorter log" };
+        schedule.Add(rules, new(rules.Number, Validity.Unknown) { Details = new() { Ledger = [pass], Items = [Late("up-to-date")] } });
+        var run = schedule.TakeNext([search], limit: 2)!;
+        schedule.Add(run, ScriptedPlayer.Valid(run));
+        now = TimeSpan.FromSeconds(400);
+
+        var rest = schedule.TakeNext([search], limit: 2)!;
+
+        Assert.That((rules.TimeLimitSeconds, run.Method, rest.TimeLimitSeconds), Is.EqualTo((270, Method.Run, 200)));
+        Assert.That(rest.Passed, Is.EqualTo([pass]));
+    }
+
+    [Test]
+    public async Task The_next_validation_defers_the_rules_and_situations_that_were_reached_but_takes_over_no_result()
+    {
+        var trend = Path.Combine(Folder.FullName, "trend.jsonl");
+        SituationCoverage[] situations = [new("deposed leader", 1, 1, [], null), new("longer old log", 0, 0, [], Coverage.NoTurn)];
+        var first = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, Held, Late("first-read"))
+            : each.Method == Method.Run ? ScriptedPlayer.Valid(each) with { Coverage = [.. situations] } : null);
+        TrendFile.Add(trend, TrendPoint.Of(first, DateTimeOffset.UnixEpoch), Assert.Fail);
+        (Campaign, Played) = (TrendFile.Continue(trend, Campaign), []);
+
+        var second = await PlayAsync(
+            each => each.Method == Method.Rules ? Tested(each, Late(Held.Name), Held with { Name = "first-read" }) : null, "second");
+
+        Assert.That(Played.First(each => each.Method == Method.Rules).Tried, Is.EqualTo([Held.Name]));
+        Assert.That(Played.First(each => each.Method == Method.Run).Tried, Is.EqualTo(["deposed leader"]));
+        Assert.That(second.Validity, Is.EqualTo(Validity.Unknown));
     }
 
     [TestCase(520, 60)]
@@ -206,10 +244,10 @@ public class ValidationTests : ValidationFixture
 
     [TestCase(1, 21)]
     [TestCase(9, 240)]
-    [TestCase(9.5, 270)]
-    [TestCase(10, 300)]
+    [TestCase(9.5, 256)]
+    [TestCase(10, 270)]
     [TestCase(240, 600)]
-    public async Task Rules_exceed_their_share_only_where_the_search_keeps_five_minutes(double minutes, int seconds)
+    public async Task With_one_job_the_rules_end_in_the_first_half_of_the_budget(double minutes, int seconds)
     {
         Campaign = PlanOf(minutes);
 
@@ -519,6 +557,8 @@ public class ValidationTests : ValidationFixture
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Unknown));
         Assert.That(outcome.Reservations.Single(), Does.Contain("large value: no answer"));
     }
+
+    private static TestedItem Late(string rule) => new(rule, Validity.Unknown, "the time was up") { LackedTime = true };
 
     private static (CampaignCase Rules, CampaignCase Search) BeginSweeps(ValidationSchedule schedule)
     {

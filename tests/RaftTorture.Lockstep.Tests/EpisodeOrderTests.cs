@@ -41,7 +41,7 @@ internal sealed class EpisodeOrderTests
     {
         var tails = Give("install-snapshot/deposed", episodes: 60).Where(episode => episode.HasTargets).Select(each => each.Start.Tail);
 
-        Assert.That(tails.Distinct().Order(), Is.EqualTo([5, 73, 109]));
+        Assert.That(tails.Distinct().Order(), Is.EqualTo([5, 19, 28]));
     }
 
     [Test]

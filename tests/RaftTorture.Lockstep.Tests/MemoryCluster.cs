@@ -74,6 +74,9 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public IReadOnlyList<HistoryEvent> History => _history;
 
+    /// <summary>The nodes that have lost power.</summary>
+    public IEnumerable<string> PowerCuts => _nodes.Values.Where(node => node.HasLostPower).Select(node => node.Name);
+
     public long SleptNs { get; private set; }
 
     public List<string> Story { get; } = [];
@@ -215,7 +218,11 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         _held.Where(burst => burst.From == node).GroupBy(burst => burst.Connection)
             .Any(same => same.Sum(each => each.Bytes) > _bufferBytes);
 
-    public RoleReport? AskRole(string node) => _nodes[node].IsUp ? _nodes[node].Report : null;
+    public RoleReport? AskRole(string node) =>
+        _nodes[node].IsUp && !(_system.HasNoStatusWithoutLeader && _nodes[node].Replica.Leader is null) ? _nodes[node].Report : null;
+
+    public IReadOnlyList<Value>? ReadLocally(string node, IReadOnlyList<string> keys) => _system.LocalRead is not { } read ? null
+        : [.. keys.Select(key => read(_nodes[node].Replica.AppliedValue(key)) is { } value ? Value.Of(value) : Value.Absent)];
 
     public MemberList? AskMembers(string node) => _nodes[node].Members;
 

@@ -23,13 +23,14 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     /// <summary>For a leader, when each peer has last answered, and since when it does so without a pause.</summary>
     private readonly Dictionary<NodeId, (long LastMs, long SinceMs)> _contacts = [];
+    private readonly Queue<Request> _queuedWrites = new();
     private readonly Queue<Batch> _inbox = new();
     private readonly SemaphoreSlim _rests = new(0), _mayFlush = new(0);
     private MemoryDisk _disk = new();
     private ReplicaStorage _storage = null!;
     private long _ns, _replicaMs, _startedMs, _requests, _applied, _term, _lostEntries, _deafUntilMs;
     private bool _holdsFlushes, _isHanging, _isDying, _isOpening, _joins, _listsAll, _isWedged, _wasAskedToVote, _hasHeardNewLeader;
-    private long _askedMs = long.MinValue / 2, _stalledMs;
+    private long _askedMs = long.MinValue / 2, _votedMs = long.MinValue / 2, _stalledMs;
     private long? _unansweredTransferMs;
     private NodeId? _lastKnownLeader;
     private string[] _forgotten = [];
@@ -53,6 +54,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     public bool Leads => Replica.Role == Role.Leader;
 
     public RoleReport Report => system.StatusGaugeMs > 0 ? Gauges : CurrentReport;
+
+    private bool QueuesWrites => system.AppendsOneWriteAtATime && Leads && Replica.CommitIndex < Replica.LastIndex;
 
     private long QuietUntilMs { get; set; }
 
@@ -162,8 +165,15 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             var (slice, before) = (Math.Min(ns, SliceMs * 1_000_000L * system.Slowdown), NowMs);
             Jump(slice);
             ns -= slice;
+            var ledTerm = system.CampaignsAtStepDown && IsUp && Leads ? Replica.Term : (Term?)null;
             if (!(system.BlocksInWrites && cluster.IsStillWriting(Name)))
                 Handle(new Batch([], []));
+            while (ledTerm is not null && IsUp && !_isHanging && !Leads && Replica.Term == ledTerm)
+            {
+                _replicaMs += SliceMs; // The replica would take one large jump for a pause, and restart its election timer.
+                Handle(new Batch([], []));
+            }
+
             FireTimers(before);
         }
         while (ns > 0);
@@ -174,7 +184,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         var before = NowMs;
         _ns += ns;
         if (!(system.SleepsWithoutRequests && !Leads && _lastKnownLeader is not null && NowMs - _askedMs > 2000))
-            _replicaMs += (NowMs - before) * (system.StepsDownLate && !Leads ? 10 : 1);
+            _replicaMs += (NowMs - before) * (system.StepsDownLate && !Leads ? 10 : system.CampaignsAtStepDown && Leads ? 2 : 1);
     }
 
     /// <summary>Ends the process as by a call of <c>exit</c>.</summary>
@@ -199,6 +209,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             _contacts[message.From] = (NowMs, NowMs - contact.LastMs > 1000 ? NowMs : contact.SinceMs);
         var isRefused = message is Message.RequestVote request
             && (NowMs - _startedMs < system.QuietAfterStartMs
+                || NowMs - _votedMs < system.QuietAfterVoteMs
                 || (request.IsPreVote && system.QuietAfterTimeoutMs > 0 && NowMs < QuietUntilMs)
                 || (request.IsPreVote == system.HasPreVotes && !request.IsTransfer && Leads && system.LeaderRefusesCandidates));
         if (message.GetType() == system.CountsOld && message.Term < Replica.Term)
@@ -211,6 +222,11 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         isRefused |= system.SkipsElectionsAfterPowerCut && HasLostPower && message is Message.RequestVote or Message.VoteReply;
         if (!isRefused)
             Handle(new Batch([new Received(message, sender)], []));
+        while (!QueuesWrites && _queuedWrites.TryDequeue(out var write))
+        {
+            if (write.IsOpen)
+                Ask(write);
+        }
     }
 
     public void Ask(Request request)
@@ -220,6 +236,12 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         if (_isWedged || (Name == system.Witness && operation.F != Commands.Transfer))
         {
             cluster.Complete(request, new Completion.Fail("refused"));
+            return;
+        }
+
+        if (request.IsWrite && QueuesWrites)
+        {
+            _queuedWrites.Enqueue(request);
             return;
         }
 
@@ -281,6 +303,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     {
         if (message is Message.RequestVote { IsPreVote: true } && _startedMs == 0)
             QuietUntilMs = NowMs + system.QuietAfterTimeoutMs;
+        if (message is Message.VoteReply { IsGranted: true })
+            _votedMs = NowMs;
         cluster.Transmit(this, message);
     }
 

@@ -74,6 +74,21 @@ internal sealed record MemorySystem(string Name)
 
     public int QuietAfterStartMs { get; init; }
 
+    /// <summary>A node ignores candidates for this long after it has granted a vote.</summary>
+    public int QuietAfterVoteMs { get; init; }
+
+    /// <summary>A leader soon notices that it has lost its majority, and starts an election at once.</summary>
+    public bool CampaignsAtStepDown { get; init; }
+
+    /// <summary>A leader queues writes while it has uncommitted entries.</summary>
+    public bool AppendsOneWriteAtATime { get; init; }
+
+    /// <summary>A node gives its status only while it knows a leader.</summary>
+    public bool HasNoStatusWithoutLeader { get; init; }
+
+    /// <summary>What a node returns for a local read, given the value that it has applied; null if it has no local reads.</summary>
+    public Func<string?, string?>? LocalRead { get; init; }
+
     public bool HasPreVotes { get; init; }
 
     /// <summary>A node that has not been restarted gives no pre-vote for so long after each of its own timeouts.</summary>

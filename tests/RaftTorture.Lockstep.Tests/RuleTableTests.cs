@@ -276,18 +276,38 @@ internal sealed class RuleTableTests
             tally.Outcome!, RuleState.NotTested, "n2 did not win (case: a longer but older log). These cases passed: a shorter log");
     }
 
-    [TestCase(false, 60)]
-    [TestCase(true, 12)]
-    public void A_failed_setup_gets_few_attempts_if_a_later_sweep_retries_its_rule(bool comesAgain, int trials)
+    [TestCase("one-vote", RuleState.Broken)]
+    [TestCase("durable-vote", RuleState.Broken)]
+    [TestCase("old-vote", RuleState.Broken)]
+    [TestCase("old-reply", RuleState.NotTested, Description = "the bug commits only a no-op entry, which no client can see")]
+    public void With_voter_leases_and_one_write_at_a_time_a_rule_passes_only_without_its_bug(string rule, RuleState withBug)
     {
-        var tally = new RuleTally(Rule.Find("up-to-date")!) { ComesAgain = comesAgain };
-        while (tally.Next(elapsedShare: 0) is var (choice, _))
-        {
-            tally.Begin(choice);
-            tally.Add(choice, new(RuleState.NotTested, "n2 did not win"));
-        }
+        var system = Plain with { StepsDown = true, CampaignsAtStepDown = true, QuietAfterVoteMs = 300, AppendsOneWriteAtATime = true };
+        var broken = Bugs.First(each => each.Rule == rule).Plant(system);
 
-        Assert.That(tally.Trials, Is.EqualTo(trials));
+        var outcomes = WithoutAssertions(() => (Correct: Test(rule, system), Broken: Test(rule, broken, system)));
+
+        Assert.That((outcomes.Correct.State, outcomes.Broken.State), Is.EqualTo((RuleState.Held, withBug)), $"{outcomes}");
+        Assert.That(system.Measure().CampaignsAtStepDown);
+    }
+
+    [TestCaseSource(nameof(EachBug))]
+    [Slow, Smoke]
+    public void A_bug_fails_its_rule_after_other_tests_and_with_local_reads_and_transfers(string name, string bug)
+    {
+        var (rule, system) = (Rule.Find(name)!, Plain with { HasOperator = true, LocalRead = value => value });
+        system = system with { HasDigests = name == "late-snapshot" }; // The planted bug of that rule changes only the digest.
+        var broken = Bugs.Single(each => (each.Rule, each.Bug) == (name, bug)).Plant(system);
+        var earlier = Rule.All.Where(each => each != rule && each.CanShareClusterWith(rule)).Take(2);
+        var search = new RuleSearch(new Plan { Seed = 1, LivenessSeconds = 1 }, [.. earlier, rule]);
+
+        var outcome = WithoutAssertions(() =>
+        {
+            MemoryCluster.Sweep(search, _ => broken, system.Measure());
+            return search.OutcomeOf(search.Tallies[^1])!;
+        });
+
+        Assert.That(outcome.State, Is.EqualTo(RuleState.Broken), outcome.Why);
     }
 
     [TestCase("plain", "heartbeat 50 ms")]

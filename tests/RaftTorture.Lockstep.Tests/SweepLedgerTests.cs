@@ -130,20 +130,20 @@ internal sealed class SweepLedgerTests
         Assert.That(search.Episodes.Tallies[0].Tried, Is.Not.Empty);
     }
 
-    [TestCase(0.5, Validity.Valid)]
-    [TestCase(1, Validity.Unknown)]
-    public void A_rule_whose_setup_often_fails_is_retried_while_there_is_time(double elapsedShare, Validity validity)
+    [TestCase(3, Validity.Valid)]
+    [TestCase(4, Validity.Unknown)]
+    public void A_rule_is_retried_until_its_setup_has_failed_twice_with_each_order_of_followers(int failures, Validity validity)
     {
         var rule = new Rule("own", "", "") { Scenario = Claim };
         var search = new RuleSearch(Three, [rule]);
 
-        MemoryCluster.Sweep(search, _ => Plain, Plain.Measure(), elapsedShare: elapsedShare);
+        MemoryCluster.Sweep(search, _ => Plain, Plain.Measure());
 
         Assert.That(search.Ledger.Decide(requiresPrerequisites: true), Is.EqualTo(validity));
 
-        static void Claim(RuleTrial trial)
+        void Claim(RuleTrial trial)
         {
-            trial.Observe(trial.Attempt == 10, "it happened");
+            trial.Observe(trial.Attempt == failures, "it happened");
             trial.Control(true, "it works");
         }
     }
@@ -207,7 +207,7 @@ internal sealed class SweepLedgerTests
     private static TrialEnd EndOf(TrialResult result, params Verdict[] parts) =>
         new(Verdict.Compose("run", [result.ToVerdict(), .. parts])) { Result = result };
 
-    private static RuleSearch Rules(params string[] names) => new(Three, names.Select(name => Rule.Find(name)!));
+    private static RuleSearch Rules(params string[] names) => new(Three, [.. names.Select(name => Rule.Find(name)!)]);
 
     private static FuzzSearch Fuzz(string activity) => new(Three, new EpisodeSearch(Activity.Select([activity]), seed: 1));
 

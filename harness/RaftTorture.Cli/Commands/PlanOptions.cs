@@ -174,6 +174,10 @@ internal static class PlanOptions
             + "If you give both --workload and fault families in --nemesis, the default is 1, "
             + "so that commands recorded by earlier versions keep their schedule.",
             (plan, revision) => plan with { Revision = revision });
+        yield return Of<string>(
+            heading, ["--defer-situations"], "NAMES",
+            "The situations that the paced schedule sets up only after all others, separated by commas.",
+            (plan, names) => plan with { DeferredSituations = Named("--defer-situations", names) });
         yield return Of<double>(
             heading, ["--nemesis-interval"], "S",
             $"The mean number of seconds between two actions of a random fault family. Default: {Usual.NemesisIntervalSeconds}. "
@@ -201,6 +205,10 @@ internal static class PlanOptions
             heading, ["--trial"], "N",
             "Run only this test of one rule in the lockstep world, and keep its files. The number selects the variant of the scenario.",
             (plan, trial) => plan with { Trial = trial });
+        yield return Of<string>(
+            heading, ["--after-rule"], "TESTS",
+            "With --trial, first run these tests on the same cluster, separated by commas: one-vote/0,up-to-date/1.",
+            (plan, tests) => plan with { AfterRules = Named("--after-rule", tests) });
         yield return Of<string>(
             heading, ["--activity"], "NAMES",
             $"In the lockstep world, the activities to fuzz, separated by commas: {Activity.Any}, {string.Join(", ", Activity.Names)}.",

@@ -24,7 +24,7 @@ public static class SweepCommands
         };
         return Complete(
             command, "The seed for the values that clients write.", plan => plan,
-            ("--rule", null), ("--trial", null), ("--time-limit", "The total time limit in seconds. Default: 290."),
+            ("--rule", null), ("--trial", null), ("--after-rule", null), ("--time-limit", "The total time limit in seconds. Default: 290."),
             ("--node-count", "The maximum cluster size. Most scenarios need 3 nodes. Default: 5."));
     }
 

@@ -38,6 +38,7 @@ internal static partial class ReproducerYaml
             ("snapshot-threshold", Text(replay?.SnapshotThreshold)),
             ("rule", Text(replay?.Rule?.Name)),
             ("trial", Text(replay?.Trial)),
+            ("after-rules", replay is { AfterRules: not [] } ? new YamlSequenceNode(replay.AfterRules.Select(Quoted)) : null),
             ("plan", finding.Plan is { } plan ? YamlFile.RootOf(plan, finding.Signature) : null),
             ("run", finding is { Method: Method.Run, Plan: null } ? Mapping(
                 ("workload", Text(finding.Workload)), ("nemesis", Text(finding.Nemesis)), ("node-count", Text(finding.Nodes)),
@@ -56,7 +57,7 @@ internal static partial class ReproducerYaml
     public static KnownFinding Parse(string yaml, string file, CampaignPlan plan)
     {
         var fields = new YamlFieldReader(file, "a reproducer", YamlFile.RootOf(yaml, file))
-            .Only(["id", "title", "trigger", .. Tests, "snapshot-threshold", "trial", "seed", "reproduced"]);
+            .Only(["id", "title", "trigger", .. Tests, "snapshot-threshold", "trial", "after-rules", "seed", "reproduced"]);
         var id = fields.Demand("id");
         if (!Id().IsMatch(id))
             throw fields.Refusal("id", "must contain only lowercase letters, digits and dashes");
@@ -124,8 +125,13 @@ internal static partial class ReproducerYaml
         return [.. KnownFinding.FlagsOf(episodes, fields.Number("snapshot-threshold"))];
     }
 
-    private static string[] RuleFlags(YamlFieldReader fields) =>
-        KnownFinding.FlagsOf(Rule.Find(fields.Choice("rule", [.. Rule.All.Select(rule => rule.Name)]))!, fields.Number("trial"));
+    private static string[] RuleFlags(YamlFieldReader fields)
+    {
+        var (rule, after) = (Rule.Find(fields.Choice("rule", [.. Rule.All.Select(each => each.Name)]))!, fields.Texts("after-rules"));
+        if (after.Select(test => RuleTest.WhyNotBefore(test, rule)).FirstOrDefault(why => why is not null) is { } problem)
+            throw fields.Refusal("after-rules", $"is invalid: {problem}");
+        return KnownFinding.FlagsOf(rule, fields.Number("trial"), after);
+    }
 
     private static string PlanOf(YamlFieldReader fields)
     {

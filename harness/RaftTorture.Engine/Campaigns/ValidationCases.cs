@@ -27,6 +27,9 @@ public sealed class ValidationCases(
 
     private volatile string? _rulesReport;
 
+    /// <summary>Whether rules wait for another sweep. A late run must not shrink the pool then, or only the search would go on.</summary>
+    private volatile bool _haveRulesLeft;
+
     /// <summary>The search, and the rules or as many runs as fit beside it. Fewer while the runs are late.</summary>
     public JobPool Jobs { get; } = new(Math.Min(maxJobs ?? int.MaxValue, 1 + MachineCapacity.Read().RunsBesideLockstep), _ => { });
 
@@ -80,8 +83,11 @@ public sealed class ValidationCases(
         result = (result with { Seconds = watch.Elapsed.TotalSeconds, Details = details })
             .WithPaths(path => Path.GetRelativePath(directory.Path, Path.Combine(files.Path, path)));
 
+        if (each is { Method: Method.Rules, Known: null })
+            _haveRulesLeft = details.Items.Any(item => item.LackedTime);
+
         // The pool must not drop a result that a slow machine may have decided. Its ledger says so, and the schedule repeats it.
-        return (result, report?.Overload is null or Overload.None ? Overload.None : Overload.Harmless);
+        return (result, report?.Overload is null or Overload.None || _haveRulesLeft ? Overload.None : Overload.Harmless);
     }
 
     public Task<ShrunkFailure?> ShrinkAsync(Finding bug, TimeSpan budget, Action<string> report, CancellationToken interrupt) =>

@@ -128,7 +128,8 @@ public sealed class MethodRun
 
     private async Task<MethodReport> SweepAsync(TestRun template, CancellationToken interrupt)
     {
-        var sweep = Sweep.For(template, isInValidation: true);
+        var sweep = Sweep.For(template);
+        sweep.PassedEarlier = Case.Passed;
         (sweep.Jobs, sweep.Earlier, sweep.Profile) = (_request.Jobs, (Case.Tried, Case.Explained), _request.Habits ?? new());
         sweep.Jobs ??= Case is { Method: Method.Rules, Known: null } ? MachineCapacity.Read().RuleClustersBesideSearch : null;
         if (_request.RulesReport is { } rules)
@@ -154,6 +155,10 @@ public sealed class MethodRun
         if (startFailure is not null)
             return new(RealCases.ResultOf(Case, record, ".") with { IsHarnessFailure = true });
         var occurrences = record.Verdict.Validity == Validity.Invalid ? Occurrences.FromRun(record, $"seed {Case.Seed}", ".") : [];
+
+        // The seed alone would give a replay another order of situations.
+        if (record.Plan.DeferredSituations is not null)
+            occurrences = [.. occurrences.Select(seen => seen with { ReplayPlan = PlanYaml.Write(record.Plan) })];
         return new(ResultOf(Case, record, [.. occurrences], isCutShort: interrupt.IsCancellationRequested))
         {
             Overload = record.ToOverload(),

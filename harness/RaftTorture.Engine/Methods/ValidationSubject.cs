@@ -114,6 +114,8 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
         if (each.Known is { Plan: { } yaml })
             return WithSystem(PlanYaml.Parse(yaml));
         var plan = template with { Seed = each.Seed, World = _run.World, TimeLimitSeconds = each.TimeLimitSeconds!.Value };
+        if (each.Tried is not [])
+            plan = plan with { DeferredSituations = plan.DeferredSituations ?? [.. each.Tried] };
         if (each.Workload is { } workload)
             plan = plan with { Workload = workload };
         if (each.Nemesis is { } nemesis)

@@ -80,7 +80,7 @@ internal sealed class FuzzSweep : Sweep
         select new TestedItem(row.Name, row.Validity, row.Why)
         {
             IsSkipped = row.IsSkipped,
-            LackedTime = IsCutShort
+            LackedTime = IsCutShort && !tally.SetupFailures.HasRepeated
                 && (row.IsPartial || tally.MayBeCounted || (row.State == FuzzState.NotTested && tally.WhyNot is null)),
             Obstacle = row.IsSkipped && tally.Activity.NeedsTerms ? Profile.TermProblem
                 : row.State == FuzzState.NotTested ? tally.Blocker
@@ -145,7 +145,8 @@ internal sealed class FuzzSweep : Sweep
         var sequences = English.Count(tally.Combinations, "random sequence");
         var counts = tally.Activity.IsWalk ? sequences
             : $"{English.Count(tally.Steps.Length, "step")}, {CoverageOf([tally])}"
-            + (tally.Combinations > 0 ? $", {sequences}" : "");
+            + (tally.Combinations > 0 ? $", {sequences}" : "")
+            + (tally.IsGivenUp ? $"; then its setup kept failing: {tally.WhyNot}" : "");
         var (state, why) =
             tally is { Failures: > 0, Steps.IsEmpty: true } ? (FuzzState.Failed, "it failed before faults could be tried at its steps")
             : tally.Failures > 0 ? (FuzzState.Failed, $"{counts}; {tally.Failures} failed")

@@ -12,10 +12,12 @@ internal sealed class RuleSweep : Sweep
 {
     private readonly Lazy<RuleSearch> _search;
 
-    public RuleSweep(TestRun template, bool isInValidation) : base(template) => _search = new(() =>
+    public RuleSweep(TestRun template) : base(template) => _search = new(() =>
     {
-        var rules = Rule.All.Where(rule => Plan.Rules?.Contains(rule.Name) ?? true);
-        var search = new RuleSearch(Plan, rules, comeAgain: isInValidation && !AreNamed, Replays);
+        var rules = Rule.All.Where(rule => Plan.Rules?.Contains(rule.Name) ?? true)
+            .OrderBy(rule => Earlier.Tried.ToList().IndexOf(rule.Name));
+        var search = new RuleSearch(Plan, [.. rules], Replays);
+        search.NotePassedEarlier(PassedEarlier);
         var services = (template.System is { } system ? system.ComposeNodes : SystemCatalog.ComposeNodesOf(Plan))?.Length;
         var but = services is null ? "" : $", but the Compose file has {services}";
         foreach (var tally in search.Tallies.Where(tally => tally.Rule.NodeCount > Plan.Nodes.Length || tally.Rule.NodeCount < services))
@@ -37,6 +39,7 @@ internal sealed class RuleSweep : Sweep
 
     private protected override IEnumerable<TestedItem> Items(Ledger ledger) =>
         from tally in Search.Tallies
+        orderby Rule.All.IndexOf(tally.Rule)
         let row = new RuleRow(tally.Rule, OutcomeOf(tally, ledger))
         select new TestedItem(row.Name, row.Validity, row.Why)
         {
@@ -65,27 +68,31 @@ internal sealed class RuleSweep : Sweep
         }
     }
 
-    private int Count(RuleState state) => Search.Tallies.Count(tally => tally.Outcome?.State == state);
+    private int Count(RuleState state) => Search.Tallies.Count(tally => Search.OutcomeOf(tally)?.State == state);
 
     private RuleOutcome OutcomeOf(RuleTally tally, Ledger ledger) =>
-        !(tally.Outcome?.State > RuleState.Held)
+        !(Search.OutcomeOf(tally)?.State > RuleState.Held)
         && ledger.InconclusiveOf(tally.Rule.Name).FirstOrDefault()?.Outcome is TrialOutcome.Inconclusive open
             ? new(RuleState.NotTested, $"inconclusive: {open.Why}")
-        : tally.Outcome is { } outcome ? outcome with { Why = RuleOutcome.WithBlocker(outcome.Why, outcome.Blocker) }
+        : Search.OutcomeOf(tally) is { } outcome ? outcome with { Why = RuleOutcome.WithBlocker(outcome.Why, outcome.Blocker) }
         : new(RuleState.NotTested, WhyNotRun);
 
     private Occurrence OccurrenceOf(RuleFailure each)
     {
         var tally = Search.Tallies.First(tally => tally.Rule == each.Rule);
-        var place = Occurrence.At(each.Rule.Name, FolderOf(each.Trial), RepeatOf(each.Rule)) with
+        var place = Occurrence.At(each.Rule.Name, FolderOf(each.Trial), RepeatOf(each.Rule, each.Trial)) with
         {
-            ReplayFlags = KnownFinding.FlagsOf(each.Rule, each.Number % each.Rule.Variants),
+            ReplayFlags = KnownFinding.FlagsOf(each.Rule, each.Number, each.After),
             Rate = new(1, 1 + tally.PassesOf(each.Number)),
         };
         return Occurrences.FromRule(Kept(each.Trial), each, tally.Trigger, place);
     }
 
-    private string RepeatOf(Rule rule) => (Template with { Plan = Plan with { Rules = [rule.Name], StopAtViolation = false } }).Repeat;
+    /// <summary>Returns the command that tests a rule again. For a reused cluster, it also repeats the earlier tests.</summary>
+    private string RepeatOf(Rule rule, string trial) => (Template with
+    {
+        Plan = Kept(trial).Plan is { AfterRules: not null } reused ? reused : Plan with { Rules = [rule.Name], StopAtViolation = false },
+    }).Repeat;
 
     /// <summary>The row has the timeline of one failure, and names the others.</summary>
     private RuleRow RowOf(RuleTally tally, Ledger ledger)
@@ -105,7 +112,7 @@ internal sealed class RuleSweep : Sweep
     private RuleRow Row(Rule rule, RuleOutcome outcome, string? trial) => trial is null ? new(rule, outcome) : new(rule, outcome)
     {
         Directory = FolderOf(trial),
-        Repeat = RepeatOf(rule),
+        Repeat = RepeatOf(rule, trial),
         FoundBy = [.. Kept(trial).Verdict.Parts.Where(part => part.Validity == Validity.Invalid).Select(part => part.Checker)],
         Story = Story.Sentences(Kept(trial)),
     };

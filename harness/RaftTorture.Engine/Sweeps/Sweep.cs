@@ -56,8 +56,11 @@ public abstract class Sweep
     /// <summary>Whether another sweep needs the cores more. Half of the jobs begin only when it no longer does.</summary>
     internal Func<bool> SharesCores { get; set; } = () => false;
 
-    /// <summary>The episodes that earlier searches have tried, and the ids of the findings that they have explained.</summary>
+    /// <summary>The episodes or rules that earlier sweeps have tried, and the ids of the findings that they have explained.</summary>
     internal (IReadOnlyList<string> Tried, IReadOnlyList<string> Explained) Earlier { get; set; } = ([], []);
+
+    /// <inheritdoc cref="CampaignCase.Passed"/>
+    internal IReadOnlyList<LedgerEntry> PassedEarlier { get; set; } = [];
 
     /// <summary>The known findings that it replays in place of its rules or its search; null for none.</summary>
     internal IReadOnlyList<Replay>? Replays { get; set; }
@@ -122,13 +125,10 @@ public abstract class Sweep
     public static bool IsFor(Plan plan) => plan.Traits().IsStepped && plan is { Trial: null, Episodes: null };
 
     /// <summary>The sweep of a run's plan.</summary>
-    public static Sweep For(TestRun template) => For(template, isInValidation: false);
-
-    /// <param name="isInValidation">Whether a search waits for it, and undecided rules come again after that.</param>
-    internal static Sweep For(TestRun template, bool isInValidation)
+    public static Sweep For(TestRun template)
     {
         template = template with { Plan = ResolvedPlan.Resolve(template.Plan, PlanOrigin.Code, template.System).Plan };
-        return template.Plan.IsFuzz ? new FuzzSweep(template) : new RuleSweep(template, isInValidation);
+        return template.Plan.IsFuzz ? new FuzzSweep(template) : new RuleSweep(template);
     }
 
     /// <inheritdoc cref="TestRun.RunAsync(CancellationToken)"/>

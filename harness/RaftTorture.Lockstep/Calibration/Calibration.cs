@@ -314,6 +314,7 @@ internal static class Calibration
         while (leader.Leads && leader.TickedNs - startNs < MaxStepDownElections * c.Profile.ElectionNs)
             c.Tick(leader, Math.Max(c.Profile.TickNs, (leader.TickedNs - startNs) / 10));
         c.Profiler.Calibrate(c.Profile with { StepDownNs = leader.Leads ? null : leader.TickedNs - startNs });
+        c.Profiler.Calibrate(c.Profile with { CampaignsAtStepDown = !leader.Leads && leader.Term == term + 1 });
         c.StatusLag.During(c.Profile.StatusLagNs, () => MeasureCandidacy(c, leader, follower, term));
     }
 

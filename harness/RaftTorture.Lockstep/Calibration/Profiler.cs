@@ -30,6 +30,8 @@ internal sealed class Profiler(SystemProfile known)
 
     public void NoteFollowersForward(bool forward) => Profile = Profile with { FollowersForward = forward };
 
+    public void NoteAppendsOneWriteAtATime() => Profile = Profile with { AppendsOneWriteAtATime = true };
+
     public void NoteSnapshotEntries(int count) => Profile = Profile with { SnapshotEntries = count };
 
     public void NoteCatchUp(long ns) => Profile = Profile with { CatchUpNs = Math.Max(Profile.CatchUpNs, ns) };

@@ -41,6 +41,9 @@ internal sealed record SystemProfile
     /// <summary>The time after which a leader that hears nobody steps down; null if it never does.</summary>
     public long? StepDownNs { get; init; }
 
+    /// <summary>Whether that leader steps down by starting an election, so that its role and its term change together.</summary>
+    public bool CampaignsAtStepDown { get; init; }
+
     /// <summary>
     /// Whether nodes report their current term at once. The term of the last applied entry, or a lagging gauge, proves nothing.
     /// </summary>
@@ -122,6 +125,9 @@ internal sealed record SystemProfile
     /// <summary>Whether an election was won only after its voters had got time.</summary>
     public bool VotersNeedTime { get; init; }
 
+    /// <summary>Whether a leader appends a write only after it has committed the previous one.</summary>
+    public bool AppendsOneWriteAtATime { get; init; }
+
     /// <summary>For how long a node refuses all candidates after a vote or a start, as a lease requires (thesis, section 6.4.1).</summary>
     public long VoterWaitNs { get; init; }
 
@@ -185,6 +191,7 @@ internal sealed record SystemProfile
         StatusLagNs = Math.Min(StatusLagNs, after.StatusLagNs),
         TermProblem = after.TermProblem == before.TermProblem ? TermProblem : after.TermProblem,
         VotersNeedTime = VotersNeedTime || after.VotersNeedTime,
+        AppendsOneWriteAtATime = AppendsOneWriteAtATime || after.AppendsOneWriteAtATime,
         VoterWaitNs = after.VoterWaitNs == before.VoterWaitNs ? VoterWaitNs : after.VoterWaitNs,
         SnapshotEntries = SnapshotEntries > after.SnapshotEntries ? SnapshotEntries : after.SnapshotEntries ?? SnapshotEntries,
         FailsAfterPowerCut = FailsAfterPowerCut || after.FailsAfterPowerCut,

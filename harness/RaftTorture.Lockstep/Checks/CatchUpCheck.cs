@@ -6,7 +6,10 @@ namespace RaftTorture.Lockstep;
 internal static class CatchUpCheck
 {
     public static readonly Symptom StuckFollower = new(
-        "stuck-replication", "Follower never catches up", LivenessVerdict.Name, "a node stays behind") { MayFollowLostConnection = true };
+        "stuck-replication", "Follower never catches up", LivenessVerdict.Name, "a node stays behind")
+    {
+        MayFollowLostConnection = true,
+    };
 
     public static readonly CheckDefinition Definition = new("applied-entries", "whether each node applies all entries", StuckFollower);
 

@@ -6,7 +6,7 @@ namespace RaftTorture.Lockstep;
 /// <remarks>No node restarts and no leader is deposed before the followers have caught up, because either would cure a stuck one.</remarks>
 internal static class FinalChecks
 {
-    /// <summary>Heals all faults. Every node must catch up and have the same state. Then each one leads in turn and is read.</summary>
+    /// <summary>Heals all faults. Every node must catch up and have the same state. Then the keys are read from each one.</summary>
     /// <param name="isShort">
     /// Whether no node is read twice, and equal digests stand in for a follower that cannot be read. Each majority with the leader must
     /// accept a write instead.
@@ -31,7 +31,8 @@ internal static class FinalChecks
 
         // The current leader is read twice, because its first responses may come from state that it cached before the scenario.
         Member[] readers = !isShort ? [first, .. followers, first] : areEqual && trustsDigests ? [first] : [first, .. followers];
-        var gap = LeaderReadCheck.Read(c, readers, areDigestsEnough: isShort && areEqual);
+        var electsOne = !isShort || (!trustsDigests && !c.Abilities.CanTransfer);
+        var gap = LeaderReadCheck.Read(c, readers, areDigestsEnough: isShort && areEqual, electsOne);
         c.Checks.Publish(new ClusterEvent.StateVerified());
         return gap;
     }
@@ -39,7 +40,7 @@ internal static class FinalChecks
     /// <returns>The leader.</returns>
     private static Member Heal(Conductor c)
     {
-        c.Cluster.Record(new LockstepMove(MoveKind.Audit));
+        c.Record(new LockstepMove(MoveKind.Audit));
         c.AddToTimeline("All traffic is delivered again.");
         c.HealAll();
         CatchUpCheck.Require(c, c.Stabilize());

@@ -1,23 +1,35 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Checking.Histories;
+using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Lockstep;
 
 /// <summary>Makes each node the leader and reads the keys there, so that a wrong state of any replica gets into the history.</summary>
+/// <remarks>
+/// A node need not lead if its local reads agree with the leader's responses. If they differ, it leads after all, so no verdict depends
+/// on a local read that may be stale.
+/// </remarks>
 internal static class LeaderReadCheck
 {
     public static readonly CheckDefinition Definition = new("leader-reads", "what each node returns for reads as the leader");
 
     /// <param name="readers">The current leader comes first.</param>
     /// <param name="areDigestsEnough">Whether equal digests stand in for a follower that cannot be read.</param>
+    /// <param name="electsOne">Whether the first follower must win an election, instead of getting a local read or a transfer.</param>
     /// <returns>Null, or what could not be done.</returns>
-    public static string? Read(Conductor c, Member[] readers, bool areDigestsEnough)
+    public static string? Read(Conductor c, Member[] readers, bool areDigestsEnough, bool electsOne = false)
     {
         c.AddToTimeline(readers is [var only] ? $"A client reads the keys from {only}."
-            : "Each node is made the leader in turn, and a client reads the keys from it.");
-        string? firstGap = null;
+            : "A client reads the keys from each node, which is made the leader for that if necessary.");
+        string[] keys = [.. KeysOf(c).DefaultIfEmpty(Clients.UnreadKey)];
+        var (firstGap, values) = ((string?)null, new List<Value>());
         foreach (var (index, node) in readers.Index())
         {
-            var gap = c.TryMakeLeader(node) ? ReadKeys(c, node) : $"{node} did not become the leader";
+            var isElected = electsOne && index == 1;
+            var agrees = !isElected && values.Count == keys.Length && c.Cluster.ReadLocally(node.Name, keys)?.SequenceEqual(values) is true;
+            var gap = agrees ? null
+                : c.TryMakeLeader(node, mayTransfer: !isElected) ? ReadKeys(c, node, keys, values)
+                : $"{node} did not become the leader";
             if (gap is not null && c.Profile.NonLeaders.Contains(node.Name) && c.WhyInconclusive is null)
                 c.Checks.Waive(Waivers.NeverLeads, node.Name);
             else if (gap is not null && areDigestsEnough && index > 0)
@@ -43,20 +55,24 @@ internal static class LeaderReadCheck
     }
 
     /// <summary>Reads every key from a leader that has just committed a write with all followers, so that any lease is valid.</summary>
-    private static string? ReadKeys(Conductor c, Member leader)
+    /// <param name="values">Receives the values in the order of the keys.</param>
+    private static string? ReadKeys(Conductor c, Member leader, string[] keys, List<Value> values)
     {
-        foreach (var first in c.TryReadAll(leader, c.Others(leader), [.. KeysOf(c).DefaultIfEmpty(Clients.UnreadKey)]))
+        values.Clear();
+        foreach (var first in c.TryReadAll(leader, c.Others(leader), keys))
         {
             var (read, key) = (first, first.Operation.Key);
-            for (var attempt = 1; attempt < 4 && !read.IsOk; attempt++)
+            for (var retry = 0; retry < 3 && !read.IsOk; retry++)
             {
+                c.Elapse(c.All, elections: retry); // A new leader may refuse reads until another timeout has passed.
                 if (c.Stabilize() != leader)
                     return $"{leader} did not stay the leader";
                 read = c.TryRead(leader, c.Others(leader), key);
             }
 
-            if (!read.IsOk)
+            if (read.Completion is not Completion.Ok ok)
                 return c.WhyInconclusive = $"{leader} did not answer a read of {key}{Clients.ErrorOf(read)}";
+            values.Add(ok.Value);
         }
 
         return null;

@@ -30,7 +30,8 @@ internal sealed class OneLeaderCheck(Conductor c) : IClusterCheck
         var (heartbeatNs, ledNs) = (Math.Min(profile.HeartbeatNs, profile.ElectionNs / 8), 0L);
         for (; ledNs < SystemProfile.LongestTimeout * profile.ElectionNs && node.ClaimsToLead && node.Term == term; ledNs += heartbeatNs)
             c.Tick(node, heartbeatNs);
-        if (ledNs > (2 * heartbeatNs) + profile.StatusLagNs && node.Term == term)
+        var hasCampaigned = profile.CampaignsAtStepDown && !node.ClaimsToLead && node.Term == term + 1;
+        if (ledNs > (2 * heartbeatNs) + profile.StatusLagNs && (node.Term == term || hasCampaigned))
             return null;
         var problem = $"the role or the term in the status of {node} lags, so the leader of a term cannot be determined";
         c.Profiler.NoteUnreliableTerms(problem);

@@ -45,9 +45,10 @@ internal sealed class Chains(Conductor c)
             var links = new List<Request>();
             for (var round = 0; round < rounds && done + links.Count < count; round++)
                 links.AddRange(SendRound(leader, width, bytes, isLast: done + links.Count + width >= count));
-            if (!c.Drive(leader, followers, () => !links.Exists(link => link.IsOpen), elections))
-                return false;
+            var areAnswered = c.Drive(leader, followers, () => !links.Exists(link => link.IsOpen), elections);
             var committed = links.Count(link => link.IsOk);
+            if (!areAnswered && (committed == 0 || !leader.Leads))
+                return false;
             (done, failures) = (done + committed, committed == 0 ? failures + 1 : 0);
 
             // A leader may take only a few writes at a time, or compare before it has applied the earlier ones.

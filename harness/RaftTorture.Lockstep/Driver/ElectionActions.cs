@@ -50,7 +50,10 @@ internal static class ElectionActions
                 if (until())
                     return true;
                 var (isReconnecting, term) = (peer.ReconnectTicks-- > 0, peer.LastStatus.Term);
-                if (c.SendsToAll(peer, c.Tick(peer)) && !node.Leads)
+                var sent = c.Tick(peer);
+
+                // A candidate asks only the nodes to which it has a connection, so any message may be a RequestVote.
+                if ((c.SendsToAll(peer, sent) || (IsTermKnown() && sent.Any(burst => burst.HasMessage))) && !node.Leads)
                     SuppressRival(peer, peer.Term > term, isReconnecting);
             }
         }
@@ -66,15 +69,21 @@ internal static class ElectionActions
         // A rival of a known term waits until the node has a later one. Otherwise its requests are lost, which ends its connections.
         void SuppressRival(Member peer, bool hasNewTerm, bool isReconnecting)
         {
-            var isTermKnown = c.HasTerms && !c.Profile.HasPreVotes;
-            if (isTermKnown ? !hasNewTerm : isReconnecting)
+            if (IsTermKnown() ? !hasNewTerm : isReconnecting)
                 return;
-            timedOut.Add(peer);
-            if (isTermKnown && peer.Term - node.Term is 0 or 1)
+            if (IsTermKnown() && peer.Term - node.Term <= 1)
+            {
+                // Its clock keeps its speed afterwards. A voter may ignore candidates for a whole timeout after each vote.
                 rivals.Add(peer);
-            else if (peer.Term >= node.Term)
+                return;
+            }
+
+            timedOut.Add(peer);
+            if (peer.Term >= node.Term)
                 c.Network.Lose([peer], [node]);
         }
+
+        bool IsTermKnown() => c.HasTerms && !c.Profile.HasPreVotes;
 
         // A leader gets no time, because its heartbeats would keep the node from timing out.
         bool IsLeader(Member peer) => c.Abilities.ReportsLeader && peer.Leads;
@@ -95,7 +104,7 @@ internal static class ElectionActions
                 return true;
         }
 
-        return node.Term != term || (hasAsked && c.Profile.HasPreVotes);
+        return node.Term != term || (hasAsked && (c.Profile.HasPreVotes || !c.HasTerms));
     }
 
     /// <summary>Time passes for a leader that hears nobody. Many step down then (thesis, section 6.2), but none has to.</summary>
@@ -180,15 +189,22 @@ internal static class ElectionActions
 
     public static void Elect(this Conductor c, Member node, params Member[] voters)
     {
-        Require(c.TryElectWithRestart(node, voters), $"{node} did not win an election with {Names(voters)}");
+        var followers = Array.FindAll(voters, voter => !voter.Leads);
+        if (!c.TryElectWithRestart(node, voters))
+        {
+            throw new SetupFailedException(Array.Find(followers, voter => voter.Leads) is { } winner
+                ? $"the nodes elected {winner} instead of the candidate {node}, but the scenario must choose the leader"
+                : $"{node} did not win an election with {Names(voters)}");
+        }
+
         c.AddToTimeline($"{node} is elected{c.ForTerm(node)} by {Names(voters)}.");
     }
 
     /// <summary>Makes a node the leader of a healthy cluster, by a transfer or else by an election.</summary>
-    public static bool TryMakeLeader(this Conductor c, Member node)
+    public static bool TryMakeLeader(this Conductor c, Member node, bool mayTransfer = true)
     {
         var leader = ClusterActions.LeaderAmong(c.All) ?? c.Stabilize();
-        if (leader != node && c.Abilities.CanTransfer)
+        if (leader != node && mayTransfer && c.Abilities.CanTransfer)
         {
             var transfer = c.Clients.Operate(leader, Commands.Transfer, node);
             c.Elapse(c.All, c.Profile.ElectionsFor(Commands.Transfer), () => CommandActions.HasTransferred(c, leader, node));
@@ -199,6 +215,8 @@ internal static class ElectionActions
         for (var attempt = 0; attempt < 3 && leader != node; attempt++)
         {
             c.Exchange(leader, [node]); // Reads may have made the log longer.
+            if (attempt > 0)
+                GiveLongerLog(c, leader, node);
             c.TryElect(node, [.. c.Others(node, leader).Append(leader).Take(c.All.Length / 2)]);
             leader = c.Stabilize();
         }
@@ -212,6 +230,15 @@ internal static class ElectionActions
         }
 
         return leader == node;
+    }
+
+    /// <summary>Replicates an entry to one follower only. Some systems prefer certain nodes, but only among equal logs.</summary>
+    private static void GiveLongerLog(Conductor c, Member leader, Member follower)
+    {
+        var write = c.Clients.Write(leader, Clients.UnreadKey);
+        c.Drive(leader, [follower], () => !write.IsOpen, elections: 0.2);
+        c.Network.Lose([leader], c.Others(leader, follower));
+        c.Clients.Abandon(write);
     }
 
     /// <summary>

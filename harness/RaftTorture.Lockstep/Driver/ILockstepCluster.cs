@@ -154,6 +154,10 @@ internal interface ILockstepCluster
     /// <summary>Returns the hash of each node's state with its log position; empty if the system reports none.</summary>
     IReadOnlyList<(string Node, string Position, string Value)> ReadDigests();
 
+    /// <summary>Reads keys from a node's own state, while no traffic is delivered. The reads are not part of the history.</summary>
+    /// <returns>Null if the system has no local reads, or if the node has not answered each of them by itself.</returns>
+    IReadOnlyList<Value>? ReadLocally(string node, IReadOnlyList<string> keys);
+
     /// <summary>Records an action for the report. Throws if the run was interrupted or a node has crashed.</summary>
     void Record(LockstepMove move);
 }

@@ -7,6 +7,9 @@ internal sealed class StatusReader(Conductor c)
 {
     private readonly Dictionary<long, Member> _leaders = [];
 
+    /// <summary>The clock of each node when it last gave its status.</summary>
+    private readonly Dictionary<Member, long> _answeredAtNs = [];
+
     /// <summary>The first node that was seen to lead a term; null for none.</summary>
     public Member? LeaderOf(long term) => _leaders.GetValueOrDefault(term);
 
@@ -24,8 +27,15 @@ internal sealed class StatusReader(Conductor c)
         var isDown = node.HasDiskFailed && c.Cluster.Nodes.HasEnded(node.Name);
         if (isDown)
             node.LastStatus = node.LastStatus with { Leads = false };
-        if (!c.Abilities.ReportsLeader || node.IsWiped || isDown || c.IsBootstrapping || c.StatusLag.Ask(node) is not { } report)
+        if (!c.Abilities.ReportsLeader || node.IsWiped || isDown || c.IsBootstrapping)
             return;
+        if (c.StatusLag.Ask(node) is not { } report)
+        {
+            ForgetRole(node);
+            return;
+        }
+
+        _answeredAtNs[node] = node.ClockNs;
         var last = node.LastStatus;
         if ((report.Leads, report.Term) != (last.Leads, last.Term))
             c.Cluster.Record(new LockstepMove(MoveKind.Role, node.Name) { Amount = report.Term, Text = report.Leads ? "leader" : null });
@@ -34,5 +44,15 @@ internal sealed class StatusReader(Conductor c)
         node.HasSentSnapshot |= report.SendsSnapshot;
         var isNewLeader = report.Leads && !node.IsClaimDoubtful && c.HasTerms && _leaders.TryAdd(report.Term, node);
         c.Checks.PublishDeferred(new ClusterEvent.StatusRead(node, report, isNewLeader));
+    }
+
+    /// <summary>
+    /// Stops counting a node without a status as the leader. It keeps its role for one election timeout, and while the harness stalls its
+    /// disk, because a status request may only be waiting for a lock.
+    /// </summary>
+    private void ForgetRole(Member node)
+    {
+        if (node.ClockNs - _answeredAtNs.GetValueOrDefault(node) > c.Profile.ElectionNs && c.Cluster.Nodes.HeldDiskCall(node.Name) is null)
+            node.LastStatus = node.LastStatus with { Leads = false };
     }
 }

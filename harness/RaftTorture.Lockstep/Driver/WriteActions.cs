@@ -174,7 +174,9 @@ internal static class WriteActions
     public static Request[] TryReadAll(this Conductor c, Member leader, Member[] followers, string[] keys)
     {
         c.Awaited = $"{leader} to answer reads";
-        return [.. keys.Chunk(c.Abilities.MaxOpenRequests).SelectMany(Read)];
+
+        // With a client program, each further open request starts a process, which costs more than another round trip.
+        return [.. keys.Chunk(Math.Max(1, c.Abilities.MaxOpenRequests / 5)).SelectMany(Read)];
 
         Request[] Read(string[] some)
         {

@@ -16,6 +16,9 @@ internal sealed record Replay(string Id, int Passes)
     /// <summary>The number of the rule's trial that has failed; null if that is not known.</summary>
     public int? Trial { get; init; }
 
+    /// <inheritdoc cref="Plan.AfterRules"/>
+    public ImmutableArray<string> AfterRules { get; init; } = [];
+
     /// <summary>Overrides the sweep's snapshot threshold, unless it is null.</summary>
     public int? SnapshotThreshold { get; init; }
 

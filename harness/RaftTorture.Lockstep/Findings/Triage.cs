@@ -59,8 +59,12 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
     }
 
     /// <summary>Returns the failure to replay next, or null. One that may be a duplicate waits until the earlier one is shrunk.</summary>
-    public FailureShrinker? Next() => Unfinished.Where(finding => !finding.IsRunning).FirstOrDefault(finding =>
-        KnownTriggersOf(finding).Any(finding.Contains) || finding == Unfinished.First(other => other.Symptom == finding.Symptom));
+    public FailureShrinker? Next() => Unfinished.Where(finding => !finding.IsRunning)
+        .Where(each => KnownTriggersOf(each).Any(each.Contains) || each == Unfinished.First(other => other.Symptom == each.Symptom))
+        .MinBy(finding => DoubtAbout(finding) is not null);
+
+    /// <summary>Whether some failure is certainly not one of the known findings.</summary>
+    public bool HasNewFinding => _all.Exists(finding => knownIds.Count == 0 || (finding.IsDone && !knownIds.Contains(IdOf(finding))));
 
     public string IdOf(FailureShrinker finding)
     {

@@ -18,6 +18,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     private readonly HashSet<FaultAt> _tried = [];
     private int _countings, _misses, _hits, _running;
     private long _spentNs;
+    private bool _swapsFollowers;
 
     public Activity Activity => activity;
 
@@ -43,6 +44,12 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     public string? Blocker { get; private set; }
 
     public bool IsUntestable { get; private set; }
+
+    /// <summary>The failed setups since the last one that worked.</summary>
+    public SetupFailures SetupFailures { get; } = new();
+
+    /// <summary>Whether it gets no more episodes, because its setup keeps failing with the followers in either order.</summary>
+    public bool IsGivenUp => SetupFailures.IsHopeless(approaches: 2);
 
     /// <summary>The number of episodes that failed, or whose faults took effect.</summary>
     public int Episodes { get; private set; }
@@ -86,6 +93,10 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
             (IsUntestable, WhyNot) = (true, prerequisite);
     }
 
+    /// <summary>Gives the followers of an episode the order that has not failed last. Its text records that for replays.</summary>
+    public Episode WithRoles(Episode episode) =>
+        _swapsFollowers ? episode with { Start = episode.Start.With(StartingState.Swap, "1").For(activity) } : episode;
+
     public void Take(Episode episode)
     {
         (_running, Turns) = (_running + 1, Turns + 1);
@@ -99,6 +110,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
         (_running, _spentNs) = (_running - 1, _spentNs + elapsedNs);
         if (outcome is null)
             return;
+        NoteSetup(episode, outcome);
         _hits += outcome.WhyNot is null && !episode.Faults.IsEmpty ? 1 : 0;
         if (!episode.CountsSteps)
         {
@@ -151,6 +163,19 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
         }
     }
 
+    private void NoteSetup(Episode episode, EpisodeOutcome outcome)
+    {
+        if (outcome.WhyNot is null)
+            SetupFailures.Clear();
+        if (!outcome.IsSetupFailure)
+            return;
+        _swapsFollowers = !episode.Start.SwapsFollowers;
+
+        // An unusual starting state may be impossible while the others work.
+        if (episode.Start.HasDefaultData)
+            SetupFailures.Add(outcome.WhyNot!);
+    }
+
     private void Count(Episode episode, IEnumerable<FaultAt> hits)
     {
         Episodes++;
@@ -167,7 +192,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
         where fault.Target is not null
         let key = (fault.Kind.ClassAt(fault.Target!), fault.Target!.Class)
         from each in Classes
-        where (each.Fault, each.Step) == key && each.Start.Settings.SequenceEqual(episode.Start.Settings)
+        where (each.Fault, each.Step) == key && each.Start.Settings.SequenceEqual(episode.Start.Without(StartingState.Swap).Settings)
         select each;
 
     private void Learn(EpisodeOutcome counting, SystemProfile profile)
@@ -182,7 +207,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
         ];
         Classes =
         [
-            .. from start in counting.Episode.Start.AndBoundaries(activity, profile)
+            .. from start in counting.Episode.Start.Without(StartingState.Swap).AndBoundaries(activity, profile)
                from same in Faults.GroupBy(each => (Fault: each.Kind.ClassAt(each.Target!), Step: each.Target!.Class))
                where same.Any(each => each.Kind.MinNodes <= activity.MinNodes)
                let turns = start.HasDefaultData ? same.Count(WasTried) : 0

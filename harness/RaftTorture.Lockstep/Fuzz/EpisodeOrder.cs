@@ -44,12 +44,13 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         // Episodes that need a new cluster come first, and then activities without a fault yet, because the verdict needs one in each.
         var ranked =
             from tally in tallies
-            where slot.Fits(tally.Activity)
+            where !tally.IsGivenUp && slot.Fits(tally.Activity)
             orderby tally is { IsWaiting: true, Activity.IsFirstStart: true } && slot.Profile.IsMeasured descending,
                 tally.IsWaiting && slot.Learns(tally.Activity.Command) descending,
                 tally.IsWaiting descending, tally.SpentNs / weights.GetValueOrDefault(tally, average)
             select tally;
-        return ranked.Select(tally => Choose(tally, slot)).FirstOrDefault(episode => episode is not null);
+        return ranked.Select(tally => Choose(tally, slot) is { } episode ? tally.WithRoles(episode) : null)
+            .FirstOrDefault(episode => episode is not null);
     }
 
     /// <summary>Notes how an episode has ended.</summary>

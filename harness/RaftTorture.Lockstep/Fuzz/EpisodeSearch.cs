@@ -60,7 +60,7 @@ internal sealed class EpisodeSearch
 
         // If other trials are still counting steps, this one counts too, because a job that gets no work would exit.
         var first = sizes.Select(nodes => _order.Choose(SlotFor(nodes))).FirstOrDefault(episode => episode is not null)
-            ?? Tallies.Where(tally => tally.MayBeCounted).Select(tally => tally.CreateCounting()).FirstOrDefault();
+            ?? Tallies.Where(tally => tally.MayBeCounted).Select(tally => tally.WithRoles(tally.CreateCounting())).FirstOrDefault();
         return first is null ? null : Give(new([]) { IsOpen = true, Planned = first }, first);
     }
 

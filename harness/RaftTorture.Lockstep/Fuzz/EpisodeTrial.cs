@@ -64,6 +64,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
                 return;
             }
 
+            Conductor.Checks.ThrowDeferredFinding();
             Outcomes.Add(outcome);
             episode = isUsable ? _episodes.ElementAtOrDefault(Begun) ?? AskForNext?.Invoke(outcome) : null;
         }
@@ -104,6 +105,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
         return (new EpisodeOutcome(run.AsRun, whyNot)
         {
             LacksPrerequisite = failed is { LacksPrerequisite: true },
+            IsSetupFailure = failed is { LacksPrerequisite: false } && !run.IsInterrupted,
             Steps = [.. run.Steps],
             Hits = [.. run.Hits],
             ElapsedNs = c.Cluster.ElapsedNs - startNs,
@@ -124,7 +126,8 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
         c.BeginScenario();
         c.AddToTimeline(
             $"{leader} leads{(c.Profile.HasTerms ? $" term {leader.Term}" : "")}, and {Member.Names(c.Others(leader))} follow it.");
-        return new EpisodeRun(c, episode, [leader, .. c.FollowersOf(leader)]);
+        var followers = c.FollowersOf(leader);
+        return new EpisodeRun(c, episode, [leader, .. episode.Start.SwapsFollowers ? followers.Reverse() : followers]);
     }
 
     /// <summary>Runs an episode during the bootstrap. Its final checks follow when the cluster is calibrated.</summary>
@@ -256,6 +259,9 @@ internal sealed record EpisodeOutcome(Episode Episode, string? WhyNot)
 {
     /// <summary>Whether the system, its target file or the machine lacks something, so that another attempt is useless.</summary>
     public bool LacksPrerequisite { get; init; }
+
+    /// <summary>Whether the activity could not be set up although no fault had been injected.</summary>
+    public bool IsSetupFailure { get; init; }
 
     /// <inheritdoc cref="TrialOutcome.Inconclusive"/>
     public bool IsInconclusive { get; init; }

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
@@ -37,6 +36,7 @@ internal sealed class FuzzSearch(
     private readonly Dictionary<string, (string Trial, int Repeats)> _inconclusive = [];
     private readonly Queue<Episode> _repeats = new();
     private readonly HashSet<string> _stalls = [], _completed = [];
+    private readonly ShrinkBudget _budget = new();
     private int _trials;
 
     public EpisodeSearch Episodes => episodes;
@@ -71,12 +71,9 @@ internal sealed class FuzzSearch(
 
     public override SweepTrial? Next(double elapsedShare)
     {
-        if (Triage.Next() is { } finding)
-        {
-            var attempt = new EpisodeBatch(finding.BeginAttempt());
-            return Create("shrink", attempt, ended => EndAttempt(finding, attempt, ended), finding.First.SnapshotThreshold);
-        }
-
+        _budget.AdvanceTo(elapsedShare);
+        if (UrgentFailure() is { } urgent)
+            return Shrink(urgent);
         if (_replays.Where(each => each.WantsTrial(elapsedShare)).MinBy(each => (each.Trials, each.Cost)) is { } replay)
         {
             var (known, isNeighbour) = replay.Begin();
@@ -85,7 +82,27 @@ internal sealed class FuzzSearch(
 
         var isRepeat = _repeats.TryDequeue(out var again);
         var batch = isRepeat ? episodes.Repeat(again!) : MaySearch(elapsedShare) ? episodes.Next() : null;
-        return batch is null ? null : Create(isRepeat ? "repeat" : "search", batch, ended => EndSearch(batch, ended));
+        if (batch is null)
+            return Triage.Next() is { } waiting ? Shrink(waiting) : null;
+        _budget.Searching++;
+        return Create(isRepeat ? "repeat" : "search", batch, ended => EndSearch(batch, ended));
+    }
+
+    /// <summary>
+    /// Whether shrinking has a limited share of the time. Until there is a new finding it comes first, because the verdict depends on
+    /// whether each failure is an expected one.
+    /// </summary>
+    private bool LimitsShrinking => Triage.HasNewFinding && _replays is [];
+
+    /// <summary>The failure that is shrunk before the search continues; null for none.</summary>
+    private FailureShrinker? UrgentFailure() =>
+        Triage.Next() is { } next && (!LimitsShrinking || _budget.Allows(Triage.DoubtAbout(next) is not null)) ? next : null;
+
+    private SweepTrial Shrink(FailureShrinker failure)
+    {
+        var attempt = new EpisodeBatch(failure.BeginAttempt());
+        _budget.Shrinking++;
+        return Create("shrink", attempt, ended => EndAttempt(failure, attempt, ended), failure.First.SnapshotThreshold);
     }
 
     /// <summary>The outcomes of the episodes that a trial has ended, and of the one in which it got stuck.</summary>
@@ -95,8 +112,7 @@ internal sealed class FuzzSearch(
         if (end.Verdict.Validity == Validity.Invalid)
             return [.. outcomes.Take(begun - 1)];
 
-        // Some doubts concern all episodes, such as a field that cannot be read.
-        if (end.Verdict.Parts.FirstOrDefault(IsDoubt) is { } doubt)
+        if (RuleOutcome.DoubtAboutAllTests(end.Verdict) is { } doubt)
             outcomes = outcomes.ConvertAll(outcome => outcome with { WhyNot = outcome.WhyNot ?? doubt.Summary });
         if (trial?.WhyInconclusive(end) is { } why)
             return [.. outcomes.Take(begun - 1), new(trial.AsRun(batch.Episodes)[begun - 1], why) { IsInconclusive = true }];
@@ -107,9 +123,6 @@ internal sealed class FuzzSearch(
         var rest = batch.Episodes.Skip(outcomes.Count).Take(lacksPrerequisite ? int.MaxValue : 1);
         var notRun = rest.Select(episode => new EpisodeOutcome(episode, situation.Why) { LacksPrerequisite = lacksPrerequisite });
         return [.. outcomes, .. notRun];
-
-        static bool IsDoubt(Verdict part) =>
-            part is { Validity: Validity.Unknown, Checker: not (RuleOutcome.Situation or LivenessVerdict.Name) };
     }
 
     /// <summary>Counts a repeat for the original episode, whose step numbers may differ. It must have injected all the faults.</summary>
@@ -119,11 +132,13 @@ internal sealed class FuzzSearch(
         WhyNot = repeat.WhyNot ?? (repeat.Episode.Faults.Length < episode.Faults.Length ? "not all of its faults had a step" : null),
     };
 
-    /// <summary>Explaining comes before searching, so no new episode begins while a failure waits for a replay.</summary>
+    /// <summary>Whether another episode may begin. Otherwise its cluster makes room for shrinking.</summary>
     private bool MaySearch(double elapsedShare)
     {
         IsOutOfTime |= Triage.HasTriggers && elapsedShare > 1 - Math.Min(ReserveSeconds / plan.TimeLimitSeconds, MaxReserveShare);
-        return !IsOutOfTime && !Triage.HasBacklog && !(plan.StopAtViolation && Triage.All.Count > 0);
+        _budget.AdvanceTo(elapsedShare);
+        var mustShrink = LimitsShrinking ? UrgentFailure() is not null : Triage.HasBacklog;
+        return !IsOutOfTime && !mustShrink && !(plan.StopAtViolation && Triage.All.Count > 0);
     }
 
     private LedgerEntry EntryOf(LedgerEntry entry, FailureShrinker failure) => Triage.DoubtAbout(failure) is { } other
@@ -167,6 +182,7 @@ internal sealed class FuzzSearch(
 
         string Add(TrialEnd end)
         {
+            Enter(_budget.AdvanceTo);
             var (blocker, begun) = (RuleOutcome.BlockerOf(end.Verdict, end.Result), AsRun()[..Math.Max(1, trial?.Begun ?? 0)]);
             var outcomes = OutcomesOf(batch, trial, end).ConvertAll(outcome => outcome with { Blocker = blocker });
             EpisodeFailure[] failures =
@@ -192,11 +208,13 @@ internal sealed class FuzzSearch(
         }
 
         static string Describe(EpisodeOutcome outcome) =>
-            outcome.WhyNot ?? $"{outcome.Hits.Length} faults hit, {outcome.Steps.Length} steps in {outcome.ElapsedNs / 1e9:0.0} s";
+            outcome.IsSetupFailure ? $"the setup failed after {outcome.ElapsedNs / 1e9:0.0} s: {outcome.WhyNot}"
+            : outcome.WhyNot ?? $"{outcome.Hits.Length} faults hit, {outcome.Steps.Length} steps in {outcome.ElapsedNs / 1e9:0.0} s";
     }
 
     private void EndSearch(EpisodeBatch batch, EndedTrial ended)
     {
+        _budget.Searching--;
         foreach (var outcome in ended.Outcomes)
             Record(batch.IsOpen ? outcome : AsRepeatOf(batch.Episodes[0], outcome), ended.Name);
         foreach (var failure in ended.Failures)
@@ -207,6 +225,7 @@ internal sealed class FuzzSearch(
     /// <summary>Records a shrinking attempt. A failure with another symptom becomes a separate finding.</summary>
     private void EndAttempt(FailureShrinker finding, EpisodeBatch attempt, EndedTrial ended)
     {
+        _budget.Shrinking--;
         var same = Array.Find(ended.Failures, failure => failure.Symptom == finding.Symptom);
         episodes.CountEpisodes(ended.Failures.FirstOrDefault()?.Episodes.Length ?? ended.Outcomes.Count);
         if (ended.IsCutShort && same is null)

@@ -13,6 +13,9 @@ internal static class LogActivities
     /// <summary>More entries than most nodes retain after a snapshot when they are configured for a test.</summary>
     public const int SomeWrites = 60;
 
+    /// <summary>Enough writes for a node that retains hardly any entries after a snapshot.</summary>
+    private const int FewestWrites = 2 * Chains.Count;
+
     /// <summary>A state of this size takes several messages or reads. Each key is written three times, so that the log is larger.</summary>
     private const int LargeKeys = 10, WritesOfLargeKey = 3;
 
@@ -92,7 +95,7 @@ internal static class LogActivities
     public static void TakeSnapshot(EpisodeRun run, Member node, int earlier)
     {
         var (c, leader, second, _) = run;
-        var count = Math.Max(1, run.Start.Lag ?? SomeWrites);
+        var count = Math.Max(1, run.Start.Lag ?? (c.Profile.SnapshotEntries is > 0 and < SomeWrites and var known ? known : SomeWrites));
         for (var taken = 0; taken <= earlier; taken++)
         {
             c.Chains.Extend(leader, c.Others(leader), count);
@@ -194,16 +197,18 @@ internal static class LogActivities
     /// <param name="after">How many writes follow the snapshot; null for one per chain.</param>
     private static Lag BuildLag(Conductor c, Member leader, Member behind, int count, int snapshots, int? after = null)
     {
-        var rest = c.Others(leader, behind);
+        var (rest, requested) = (c.Others(leader, behind), (long?)null);
         for (var taken = 0; taken < snapshots; taken++)
         {
             c.Chains.Extend(leader, rest, count, ValueBytes);
             c.AddToTimeline($"{leader} commits {count} writes with {Member.Names(rest)}.");
-            TryCompact(c, leader, rest);
+            var before = leader.Snapshot;
+            requested = TryCompact(c, leader, rest) && c.Abilities.CanSnapshot && leader.Snapshot > before ? leader.Snapshot : null;
         }
 
         c.Chains.Extend(leader, rest, after ?? Chains.Count);
         var lag = Lag.Begin(c, leader, rest, behind, count * snapshots, ValueBytes);
+        lag.RequestedSnapshot = after == 0 ? null : requested;
         c.AddToTimeline($"{leader} commits {after ?? Chains.Count} more writes. All its messages to {behind} so far are lost.");
         return lag;
     }
@@ -225,8 +230,16 @@ internal static class LogActivities
 
         void WriteWithIt(Func<bool> until)
         {
-            write = c.Clients.Write(leader, Clients.UnreadKey);
-            Drive([behind, .. c.Others(leader, behind).Take((c.Others().Length / 2) - 1)], until, LongestTimeout);
+            (write, var sentAtNs) = (c.Clients.Write(leader, Clients.UnreadKey), leader.TickedNs);
+            Drive([behind, .. c.Others(leader, behind).Take((c.Others().Length / 2) - 1)], RetryUntilDone, LongestTimeout);
+
+            // A leader may refuse a write while another one is open.
+            bool RetryUntilDone()
+            {
+                if (write is { IsOpen: false, IsOk: false } && leader.TickedNs > sentAtNs && leader.Leads)
+                    (write, sentAtNs) = (c.Clients.Write(leader, Clients.UnreadKey), leader.TickedNs);
+                return until();
+            }
         }
 
         // A large snapshot may come in small chunks, one per heartbeat. The wait continues while more than heartbeats arrive.
@@ -254,8 +267,8 @@ internal static class LogActivities
     public static int LearnSnapshotEntries(EpisodeRun run)
     {
         var (c, leader) = (run.Conductor, run.CurrentLeader ?? run.Leader);
-        int[] guesses = c.Abilities.CanSnapshot ? [SomeWrites, Lag.FewWrites, Lag.ManyWrites] : [Lag.FewWrites, Lag.ManyWrites];
-        foreach (var count in guesses.TakeWhile(_ => c.Profile.SnapshotEntries is null))
+        int[] guesses = c.Abilities.CanSnapshot ? [FewestWrites, SomeWrites] : [];
+        foreach (var count in guesses.Concat([Lag.FewWrites, Lag.ManyWrites]).TakeWhile(_ => c.Profile.SnapshotEntries is null))
         {
             var lag = FallBehindAndCatchUp(run, leader, c.Others(leader)[0], count);
             if (lag.IsSnapshot || count == Lag.ManyWrites)
@@ -263,6 +276,8 @@ internal static class LogActivities
         }
 
         RequirePrerequisite(c.Profile.SnapshotEntries > 0, Lag.NoSnapshots);
-        return c.Profile.SnapshotEntries!.Value;
+
+        // A tail may be meant to end at the snapshot index. Stored episodes that have one without "entries" assume SomeWrites.
+        return Math.Max(c.Profile.SnapshotEntries!.Value, run.Start.Entries ?? (run.Start.HasTail ? SomeWrites : 0));
     }
 }

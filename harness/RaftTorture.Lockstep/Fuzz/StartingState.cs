@@ -13,6 +13,9 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     /// <summary>The setting for the rounds of a <see cref="ClientLoad"/>.</summary>
     private const string Load = "clients";
 
+    /// <summary>The setting that reverses the order of the followers. A search sets it after a failed setup.</summary>
+    public const string Swap = "swap";
+
     private const int MaxEntries = 2000;
 
     public static readonly StartingState Default = new([]);
@@ -27,6 +30,8 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     [
         new("lag", Min: 0, MaxRandom: 200, MaxEntries, activity => activity is { IsRecovery: false, Id: not "transfer/no-majority" }),
         new("tail", Min: 1, MaxRandom: 300, MaxEntries, activity => activity is { HasConflict: true, Name: not "failover" }),
+        new("entries", Min: 1, MaxRandom: 0, MaxEntries, activity => activity.Name == "install-snapshot"),
+        new(Swap, Min: 1, MaxRandom: 0, Max: 1, activity => !activity.IsFirstStart),
         new("terms", Min: 1, MaxRandom: 3, Max: 20, activity => activity.IsCatchUp),
         new("ahead", Min: 1, MaxRandom: 3, Max: 20, activity => activity.IsCatchUp || activity.Id == "election/higher-term"),
         new("values", Min: 100, MaxRandom: Clients.TearingBytes, Max: 60_000, activity => !activity.IsRecovery),
@@ -41,6 +46,13 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
 
     /// <summary>The entries that only a deposed leader has.</summary>
     public int Tail => Number("tail") ?? 5;
+
+    public bool HasTail => Number("tail") is not null;
+
+    /// <summary>The least number of writes in a snapshot that a follower installs; null for as many as the system needs.</summary>
+    public int? Entries => Number("entries");
+
+    public bool SwapsFollowers => Number(Swap) is not null;
 
     /// <summary>The further leaders that a node misses.</summary>
     public int Terms => Number("terms") ?? 0;
@@ -57,7 +69,7 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     public int ClientRounds => Number(Load) ?? 0;
 
     /// <summary>Whether logs, values and nodes are as in the default start of the activity.</summary>
-    public bool HasDefaultData => Settings.All(each => each.Name == Load);
+    public bool HasDefaultData => Settings.All(each => each.Name is Load or Swap);
 
     public CrashLimit WorstCrash => Text(Crash) is { } limit ? (CrashLimit)Array.IndexOf(CrashLimits, limit) : CrashLimit.Any;
 
@@ -126,10 +138,12 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     {
         // The snapshot has the new leader's first entry, and the writes with their decoys.
         var entries = 1 + (((profile.SnapshotEntries ?? 0) + Chains.Count - 1) / Chains.Count * (Chains.Count + 1));
+        var sized = profile.SnapshotEntries < LogActivities.SomeWrites ? With("entries", $"{profile.SnapshotEntries}") : this;
         return activity.Id switch
         {
             "install-snapshot/behind" => [this, With("lag", "0")],
-            "install-snapshot/deposed" => [this, With("tail", $"{entries}"), With("tail", $"{Math.Min(entries * 3 / 2, MaxEntries)}")],
+            "install-snapshot/deposed" =>
+                [this, sized.With("tail", $"{entries}"), sized.With("tail", $"{Math.Min(entries * 3 / 2, MaxEntries)}")],
             "install-snapshot/large" => [this, With("buffer", "16384")],
             _ => [this],
         };

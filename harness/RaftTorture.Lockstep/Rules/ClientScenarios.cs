@@ -96,7 +96,9 @@ internal static class ClientScenarios
         trial.Observe(waiting > 0,
             $"{waiting} of {writes.Length} clients were still waiting at {old} when it learned of the new leader {successor}");
 
+        // Unless a client gets a wrong response, any wrong data comes from another bug.
         trial.BeginTest();
+        trial.BlameOnlyIf(() => writes.Any(write => write == kept ? write.Completion is Completion.Fail : write.IsOk));
         c.Network.Lose([old], c.All);
         if (isQueueLost)
             c.Network.Lose([successor], [old]); // Its first message may then carry the commit index as well as the term.
@@ -114,10 +116,6 @@ internal static class ClientScenarios
         c.AddToTimeline($"The clients of {old} get these responses: "
             + $"{string.Join(", ", writes.Select(write => $"{write.Operation.Key} {AnswerOf(write)}"))}.");
         trial.Control(isReplaced, $"other writes are committed in their place in the log of {old}");
-
-        // If every response was correct, any wrong data comes from another bug.
-        if (writes.All(write => write.Completion is Completion.Unknown || (!write.IsOpen && write.IsOk == (write == kept))))
-            trial.CancelTest();
     }
 
     /// <summary>A deposed leader hears its successor on one connection, while a client is in the middle of a write.</summary>

@@ -100,6 +100,9 @@ internal static class ElectionScenarios
             c.StatusLag.RequireFreshWin(successor);
         if (!returns)
         {
+            // The deposed leader still gets its conflicting entry, so that a failure to replace it is not blamed on this rule.
+            c.Clients.Abandon(c.Write(old));
+            c.Network.Lose([old], c.All);
             c.CommitWithRepair(successor, old);
             return;
         }
@@ -125,6 +128,9 @@ internal static class ElectionScenarios
         c.Network.Lose([old], c.All);
         var (leader, follower) = hasEntries ? (voter, old) : (successor, voter);
         var goesOn = (!hasEntries || c.TryElect(voter, [old])) && c.TryCommit(leader, [follower]).IsOk;
+
+        // A leader may step down before it has reconnected.
+        goesOn = goesOn || (!leader.Leads && c.TryElect(leader, [follower]) && c.TryCommit(leader, [follower]).IsOk);
         trial.Control(goesOn, $"{follower} accepts an entry from {leader}");
     }
 }

@@ -12,6 +12,9 @@ internal static class LogScenarios
     /// <summary>More entries than most systems put into one AppendEntries.</summary>
     private const int ManyEntries = 270;
 
+    /// <summary>The number of uncommitted writes that a delayed reply acknowledges.</summary>
+    private const int LateEntries = 8;
+
     /// <summary>
     /// A new leader's first AppendEntries has a prevLogIndex that points into the conflicting entries of a deposed leader.
     /// </summary>
@@ -37,7 +40,7 @@ internal static class LogScenarios
     /// </remarks>
     public static void LateRequest(RuleTrial trial)
     {
-        var (c, leader, follower, _) = trial;
+        var (c, leader, follower, third) = trial;
         var bytes = c.Clients.MarkedBytes;
         RequirePrerequisite(
             c.Clients.CanMarkEntries, $"values of {bytes} bytes, to distinguish AppendEntries with an entry from other messages");
@@ -48,7 +51,12 @@ internal static class LogScenarios
         var late = c.Network.ParkAndCut(leader, follower).FirstOrDefault(HasEntry);
         Require(late is not null, $"{leader} sent no request with {key} that could be delayed");
         c.AddToTimeline($"{leader} receives a write of {key}. Its request to {follower} is delayed, and it makes a new connection.");
-        c.Commit(leader, [follower], 2);
+
+        // A leader that hears nobody may step down before it has reconnected. The third node lacks only the later entries then.
+        var received = follower.CountFrom(leader);
+        if (c.Profile.StepDownNs is not null && trial.Attempt % 2 == 0)
+            c.Drive(leader, [follower, third], () => received() >= c.Clients.WireBytes(1, bytes), ElectionActions.RedialElections);
+        CommitOnSecondConnection(c, leader, follower);
         ReleaseLate(trial, late!, "request");
 
         bool HasEntry(Burst burst) => burst.Bytes >= c.Clients.WireBytes(1, bytes);
@@ -110,6 +118,7 @@ internal static class LogScenarios
         var (count, bytes) = trial.Variant(
             (110, LargeBytes), (ManyEntries, LargeBytes), (24, 60 * LargeBytes), (1, c.Clients.MarkedBytes),
             (2 * ManyEntries, LargeBytes));
+        count = c.Profile.AppendsOneWriteAtATime ? 1 : count;
         c.WriteAlone(first, count, bytes);
         c.Elect(rival, voter);
         c.WriteAlone(rival, 1);
@@ -128,7 +137,13 @@ internal static class LogScenarios
 
         // A request may have been refused. But if the last ones did not hold all the entries, the follower had taken the others before.
         var allBytes = c.Clients.WireBytes(entries, bytes);
-        if (lastBytes >= allBytes && first.Applied - applied > count)
+        var committed = first.Applied - applied;
+        var hasRivalWon = c.TryElect(rival, [voter], 6);
+
+        // If the rival cannot win, the second of two committed entries is the no-op, and the leader had appended only the first write.
+        if (committed == 2 && count > 1 && !hasRivalWon)
+            c.Profiler.NoteAppendsOneWriteAtATime();
+        if (lastBytes >= allBytes && committed > (c.Profile.AppendsOneWriteAtATime ? 1 : count))
         {
             trial.RuleOut("a leader that replicates old entries separately, but this one sends them all with its no-op entry");
         }
@@ -140,7 +155,7 @@ internal static class LogScenarios
         }
 
         var isCommitted = first.Applied != applied;
-        if (c.TryElect(rival, [voter], 6))
+        if (hasRivalWon)
         {
             c.AddToTimeline($"{rival}, whose last entry has a later term, is elected{c.ForTerm(rival)} by {voter}.");
             isCommitted |= c.TryCommit(rival, [voter]).IsOk;
@@ -155,32 +170,27 @@ internal static class LogScenarios
     /// </summary>
     public static void OldReply(RuleTrial trial)
     {
-        const int count = 8;
         var (c, leader, late, successor) = trial;
-        var (fourth, fifth) = (trial.Nodes[3], trial.Nodes[4]);
-        var (received, bytes) = (late.CountFrom(leader), c.Clients.MarkedBytes);
-        var writes = c.Write(leader, count, bytes);
-        for (var round = 0; round < 4 * count; round++)
-        {
-            c.Network.Release(c.Network.Waiting([leader], [late]));
-            if (received() >= c.Clients.WireBytes(count, bytes))
-                break;
-            c.Network.Release(c.Network.Waiting([late], [leader])); // A request may hold only the first entries.
-            if (c.Network.Waiting([leader], [late]).Length == 0)
-                c.Tick(leader);
-        }
-
+        var (fourth, fifth, committed) = (trial.Nodes[3], trial.Nodes[4], leader.Applied);
+        var hasWrites = TryReplicateWrites(c, leader, late);
+        var count = hasWrites ? LateEntries : ReplicateNoOps(c, leader, late, successor);
         for (var step = 0; step < 10; step++)
             c.Tick(late, SystemProfile.MsNs); // A node that writes asynchronously looks idle before it has replied.
         var reply = c.Network.Park(late, leader).LastOrDefault(burst => burst.HasMessage);
-        Require(reply is not null && received() >= c.Clients.WireBytes(count, bytes), $"{late} did not acknowledge {count} entries");
-        c.AddToTimeline($"{leader} receives {count} writes, which reach only {late}. Its reply is delayed.");
-        c.Clients.Abandon(writes);
+        Require(reply is not null, $"{late} did not acknowledge {count} entries");
+        c.AddToTimeline($"{leader} has {count} entries that reach only {late}. Its reply is delayed.");
+        c.Clients.AbandonAll();
         c.Network.Lose([leader], c.Others(leader, late));
         c.Elect(successor, fourth, fifth);
         c.Commit(successor, [leader, fourth, fifth]);
         var applied = successor.Applied;
-        c.Drive(successor, [leader, fourth, fifth], () => leader.Applied >= applied, elections: 1); // It may have to reconnect.
+
+        // The reply must cover the successor's no-op entry and write, and the same two entries of the next term.
+        Require(hasWrites || (applied - committed is >= 2 and var added && added + 2 <= count),
+            $"{leader} did not replicate {LateEntries} uncommitted writes, and its elections did not add enough no-op entries instead");
+
+        // The old leader may have to reconnect, after a backoff that grows with each lost connection.
+        c.Drive(successor, [leader, fourth, fifth], () => leader.Applied >= applied, hasWrites ? 1 : ElectionActions.RedialElections);
         c.Network.Lose([successor], c.All);
         c.Elect(leader, fourth, fifth);
 
@@ -189,11 +199,14 @@ internal static class LogScenarios
         if (!trial.TakesDecisiveAction)
             c.Network.LoseParked();
         var hasArrived = c.Network.Unpark().Contains(reply);
-        c.Exchange(leader, [fourth], () => !write.IsOpen, rounds: 2 * count);
+        c.Exchange(leader, [fourth], () => !write.IsOpen, rounds: 2 * LateEntries);
         c.AwaitApplier(leader);
         c.AddToTimeline($"The old reply arrives. A write of {write.Operation.Key} reaches only {fourth}. Response: {AnswerOf(write)}.");
         c.Clients.Abandon(write);
-        if (write.IsOk)
+
+        // A leader that appends one write at a time may have committed only its no-op entry.
+        var hasCommitted = write.IsOk || (!hasWrites && leader.Applied > successor.Applied);
+        if (hasCommitted)
         {
             c.Network.Lose([leader], c.All);
             if (c.TryElect(successor, [late, fifth]))
@@ -202,7 +215,7 @@ internal static class LogScenarios
 
         RequirePrerequisite(
             hasArrived || !trial.TakesDecisiveAction, "a late reply, but a leader closes its connection before the next term");
-        trial.Observe(!write.IsOk, $"a reply for {count} replaced entries reached {leader} two terms later, and did not commit a write");
+        trial.Observe(!hasCommitted, $"a reply for {count} replaced entries reached {leader} two terms later, and committed nothing");
         trial.Control(c.TryCommit(leader, [fourth, fifth]).IsOk, "two replies from the current term commit it");
     }
 
@@ -266,6 +279,63 @@ internal static class LogScenarios
         trial.Observe(hasArrived, $"a {what} of {bytes} bytes reached {follower} after later entries that only it and {leader} had");
         c.Elect(follower, third);
         trial.Control(c.TryCommit(follower, [third]).IsOk, $"{follower} leads and commits without {leader}");
+    }
+
+    /// <summary>Commits two writes with a follower that still has its old connection to the leader open.</summary>
+    private static void CommitOnSecondConnection(Conductor c, Member leader, Member follower)
+    {
+        var write = c.TryCommit(leader, [follower], 2);
+        if (write.IsOk)
+            return;
+        if (leader.Leads)
+        {
+            c.Network.LoseParked();
+            RequirePrerequisite(
+                !c.TryCommit(leader, [follower]).IsOk, "a second connection, but a follower accepts one only after the first has closed");
+        }
+
+        throw new SetupFailedException($"{leader} did not commit a write with {follower} on a new connection{ErrorOf(write)}");
+    }
+
+    /// <summary>Sends writes that reach only one follower. Its reply to the last of them is not delivered.</summary>
+    /// <returns>False if the leader has not sent them all.</returns>
+    private static bool TryReplicateWrites(Conductor c, Member leader, Member follower)
+    {
+        var (received, bytes) = (follower.CountFrom(leader), c.Clients.MarkedBytes);
+        var writes = c.Write(leader, LateEntries, bytes);
+        for (var round = 0; round < 4 * LateEntries && leader.Leads; round++)
+        {
+            c.Network.Release(c.Network.Waiting([leader], [follower]));
+            if (received() >= c.Clients.WireBytes(LateEntries, bytes))
+                return true;
+            c.Network.Release(c.Network.Waiting([follower], [leader])); // A request may hold only the first entries.
+            if (c.Network.Waiting([leader], [follower]).Length == 0)
+                c.Tick(leader);
+        }
+
+        c.Clients.Abandon(writes);
+        return false;
+    }
+
+    /// <summary>
+    /// Gives uncommitted entries to a leader that appends a write only after it has committed the previous one. It is elected again and
+    /// again, and each no-op entry reaches only one follower. The reply to the last of them is not delivered.
+    /// </summary>
+    /// <returns>The number of elections.</returns>
+    private static int ReplicateNoOps(Conductor c, Member leader, Member follower, Member voter)
+    {
+        const int elections = 4;
+        for (var election = 0; election < elections; election++)
+        {
+            c.Exchange(leader, [follower]);
+            c.StepDown(leader);
+            Require(!leader.Leads, $"{follower} did not acknowledge {LateEntries} entries");
+            c.Network.Lose([leader], [voter]);
+            c.Elect(leader, follower, voter);
+        }
+
+        c.Network.Release(c.Network.Waiting([leader], [follower]));
+        return elections;
     }
 
     /// <returns>Whether the write was seen to wait for the fsync.</returns>

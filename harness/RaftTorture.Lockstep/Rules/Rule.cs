@@ -247,7 +247,16 @@ public sealed record Rule(string Name, string Statement, string Source)
             yield return $"unknown rule '{name}': choose from {string.Join(", ", All.Select(rule => rule.Name))}";
         if (OfTrial(plan) is { } rule && plan.Nodes.Length != rule.NodeCount)
             yield return $"a test of {rule.Name} needs {rule.NodeCount} nodes, not {plan.Nodes.Length}";
+        foreach (var text in plan.AfterRules ?? [])
+        {
+            if (OfTrial(plan) is { } last && RuleTest.WhyNotBefore(text, last) is { } why)
+                yield return why;
+        }
     }
+
+    /// <summary>Whether both rules need the same nodes and disks. Recognizing a snapshot by its size needs a new cluster.</summary>
+    internal bool CanShareClusterWith(Rule other) =>
+        (NodeCount, RestartsNodes) == (other.NodeCount, other.RestartsNodes) && !NeedsSnapshots && !other.NeedsSnapshots;
 
     /// <summary>Returns a prerequisite that the target file or the machine lacks, or null.</summary>
     internal string? WhyUntestable(LockstepAbilities abilities) =>

@@ -45,6 +45,9 @@ public sealed record RuleOutcome(RuleState State, string Why)
     /// <inheritdoc cref="TrialResult.IsRuledOut"/>
     internal bool IsRuledOut { get; init; }
 
+    /// <summary>Whether the sweep stopped the test before it had a result.</summary>
+    internal bool IsCutShort { get; init; }
+
     /// <summary>Reads the outcome of a stored trial.</summary>
     /// <param name="rule">Null for a trial of episodes.</param>
     public static RuleOutcome From(Verdict trial, Rule? rule) => From(trial, TrialResult.Read(trial), rule);
@@ -106,6 +109,10 @@ public sealed record RuleOutcome(RuleState State, string Why)
 
     /// <summary>Returns the <see cref="Situation"/> part of a verdict, or null if the cluster did not start.</summary>
     public static Verdict? SituationOf(Verdict trial) => trial.Parts.FirstOrDefault(part => part.Checker == Situation);
+
+    /// <summary>Finds an unknown part of a verdict that concerns every test of the cluster, such as a field that cannot be read.</summary>
+    internal static Verdict? DoubtAboutAllTests(Verdict trial) =>
+        trial.Parts.FirstOrDefault(part => part is { Validity: Validity.Unknown, Checker: not (Situation or LivenessVerdict.Name) });
 }
 
 /// <summary>

@@ -5,12 +5,19 @@ using RaftTorture.Scenarios.Plans;
 namespace RaftTorture.Lockstep;
 
 /// <summary>Gives each rule its trials, and records what they show.</summary>
-/// <remarks>For each rule it keeps the trial that explains the outcome, and the first trial of any other failure.</remarks>
-/// <param name="comeAgain">See <see cref="RuleTally.ComesAgain"/>.</param>
+/// <remarks>
+/// A cluster runs one test after another while they pass. A failure on such a reused cluster is confirmed on a new one. If it does not
+/// reproduce there, it is reported together with the tests that preceded it.
+/// </remarks>
 /// <param name="replays">Known findings of these rules.</param>
-internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAgain = false, IReadOnlyList<Replay>? replays = null)
-    : TrialSearch
+internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnlyList<Replay>? replays = null) : TrialSearch
 {
+    /// <summary>A pass counts only when its cluster has stopped and the logs are checked, so a cluster must not live too long.</summary>
+    private const int MaxTestsPerCluster = 8;
+
+    /// <summary>A rule's retries end when its tests have taken this share of the time limit, unless there are only a few rules.</summary>
+    private const double MaxShareOfRule = 0.25;
+
     /// <summary>Makes a snapshot due after a few batches of writes, in systems that take the threshold from the plan.</summary>
     private const int SnapshotThreshold = 50;
 
@@ -23,9 +30,12 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
     /// <summary>Why a kill stood in for the power cuts in a trial of a rule.</summary>
     private readonly Dictionary<Rule, string> _whyKilled = [];
 
-    private int _baselines;
+    /// <summary>The tests of failed reused clusters that have run again on new ones.</summary>
+    private readonly HashSet<RuleTest> _repeated = [];
 
-    public ImmutableArray<RuleTally> Tallies { get; } = [.. rules.Select(rule => CreateTally(rule, comeAgain, replays ?? []))];
+    private int _extraTrials;
+
+    public ImmutableArray<RuleTally> Tallies { get; } = [.. rules.Select(rule => CreateTally(rule, plan, rules.Count, replays ?? []))];
 
     /// <remarks>
     /// A failure is named after its rule only when the ledger is read, because later baselines decide whether the rule is to blame.
@@ -35,24 +45,24 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
             tally.Rule.Name, tally.Outcome is { } prerequisite
                 ? new TrialOutcome.MissingPrerequisite(prerequisite.Why)
                 : new TrialOutcome.NotTriggered("it had no trial"))),
-        .. _entries.Select(each => each.Failure is { } failure && Blame(failure) is { IsBroken: true, Failure: var broken }
-            ? each.Entry with { Outcome = new TrialOutcome.Failed(broken.Id, broken.Harm) { DecidesSubject = true } }
-            : each.Entry),
+        .. _entries.Select(each => each.Failure is { } failure ? each.Entry with { Outcome = OutcomeOf(failure) } : each.Entry),
     ]);
 
     /// <summary>Each different failure of each rule, and each different crash once.</summary>
-    public IEnumerable<RuleFailure> Failures => _entries.Select(each => each.Failure).OfType<RuleFailure>().Select(Blame)
+    public IEnumerable<RuleFailure> Failures => Recorded.Select(Blame)
         .OrderBy(each => each.Failure.Crash is not null || each.Trial != ExplainingTrial(each.Rule))
         .DistinctBy(each => (each.Failure.Crash is null ? each.Rule : null, each.Failure.Id));
 
-    public override bool HasFinding => Failures.Any(each => each.Failure.Crash is not null) || Tallies.Any(tally => tally.HasFinding);
+    public override bool HasFinding =>
+        Failures.Any(each => (each.Failure.Crash is not null || each.After is not []) && IsSettled(each))
+        || Tallies.Any(tally => tally.HasFinding);
 
     public override IEnumerable<string> KeptTrials => _explaining.Values.Union(Failures.Select(each => each.Trial));
 
     public override IEnumerable<ReplayResult> ReplayResults =>
         from known in replays ?? []
         let tally = Tallies.First(each => each.Rule == known.Rule)
-        let failures = _entries.Select(each => each.Failure).OfType<RuleFailure>().Where(each => each.Rule == known.Rule).Select(Blame)
+        let failures = Recorded.Where(each => each.Rule == known.Rule).Select(Blame)
         let same = failures.Where(each => each.Failure.FormerIds.Append(each.Failure.Id).Contains(known.Id)).Select(each => each.Failure.Id)
         let whyKilled = known.NeedsPowerCut ? _whyKilled.GetValueOrDefault(tally.Rule) : null
         select new ReplayResult(known.Id, whyKilled is null ? tally.PassesOf(known.Trial) : 0)
@@ -63,52 +73,161 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
         };
 
     /// <summary>The trial that failed, or the last one that was not set up; null if there is none.</summary>
-    public string? ExplainingTrial(Rule rule) => _explaining.GetValueOrDefault(rule);
+    public string? ExplainingTrial(Rule rule) => UnconfirmedFailureOf(TallyOf(rule))?.Trial ?? _explaining.GetValueOrDefault(rule);
+
+    /// <summary>What the tests of a rule have shown, including a failure that only a reused cluster has had.</summary>
+    public RuleOutcome? OutcomeOf(RuleTally tally) => UnconfirmedFailureOf(tally) is { } each
+        ? new(RuleState.FailedEarlier, $"{each.Failure.Part!.Summary} (on a cluster that had run {string.Join(", ", each.After)})")
+        : tally.Outcome;
+
+    /// <summary>Takes over the passes of an earlier sweep of the same validation.</summary>
+    public void NotePassedEarlier(IEnumerable<LedgerEntry> passes)
+    {
+        foreach (var pass in passes)
+        {
+            if (Tallies.FirstOrDefault(each => each.Rule.Name == pass.Subject) is not { } tally)
+                continue;
+            tally.NotePassedEarlier(pass.Trial);
+            _entries.Add((pass with { Count = 0 }, null));
+        }
+    }
 
     /// <summary>Whether a rule was cut short or has attempts left, and nothing else was seen to be in its way.</summary>
     public bool LacksTime(RuleTally tally) => !tally.IsStuck && tally.Outcome?.Blocker is null
         && (_cutShort.Contains(tally.Rule) || tally.Next(elapsedShare: 1) is not null);
 
     /// <summary>Whether the id of a failure is final. A baseline that is still to come may take the blame from its rule.</summary>
-    public bool IsSettled(RuleFailure failure) => !failure.IsBroken || Tallies.First(tally => tally.Rule == failure.Rule).HasFinding;
+    public bool IsSettled(RuleFailure failure) => failure.Suspects is [_, ..] suspects
+        ? suspects.All(_repeated.Contains)
+        : !TallyOf(failure.Rule).IsSuspected || failure.Failure.Crash is not null || TallyOf(failure.Rule).HasFinding;
 
     public override SweepTrial? Next(double elapsedShare)
     {
-        // Every rule gets one trial before any gets a second. A sweep that stops at its first finding confirms that finding first.
-        var wanted =
-            from each in Tallies
-            let next = each.Next(replays is null ? elapsedShare : 1)
-            where next is not null
-            orderby !(plan.StopAtViolation && next.Value.Rank < 0), each.HasBegun, next.Value.Rank
-            select (each, next.Value.Choice);
-        if (wanted.FirstOrDefault() is not ({ } tally, { } choice))
+        if (Wanted(elapsedShare).FirstOrDefault() is not { } first)
             return null;
+        var (tally, choice) = (first.Tally, first.Choice);
         tally.Begin(choice);
-        var (rule, trial) = (tally.Rule, (RuleTrial?)null);
-        var name = $"{rule.Name}-{choice.Number}"
-            + (choice.IsBaseline ? $"-baseline-{++_baselines}" : choice.IsKill ? $"-kill-{++_baselines}" : "");
+        var (rule, trial, tests) = (tally.Rule, (RuleTrial?)null, new List<WantedTest> { first });
+        var purpose = choice.IsBaseline ? "baseline" : choice.IsKill ? "kill" : choice.IsConfirmation ? "alone" : null;
+        var name = $"{rule.Name}-{choice.Number}{(purpose is null ? "" : $"-{purpose}-{++_extraTrials}")}";
+        var replayed = replays?.FirstOrDefault(known => known.Rule == rule && known.AfterRules is not []);
         var own = plan with
         {
             Rules = [rule.Name],
             Trial = choice.Number,
+            AfterRules = replayed?.AfterRules,
             Nodes = [.. plan.Nodes.Take(rule.NodeCount)],
             SnapshotThreshold = rule.NeedsSnapshots ? Math.Min(plan.SnapshotThreshold, SnapshotThreshold) : plan.SnapshotThreshold,
             StopAtViolation = false,
         };
-        return new SweepTrial(
-            name, own, Create, end => choice.IsKill ? AddKill(tally, name, choice, end) : Add(tally, choice, name, trial, end));
+        return new SweepTrial(name, own, Create, end => choice.IsKill ? AddKill(tally, name, choice, end) : AddAll(tests, name, trial, end))
+        {
+            CompletePlan = begun => tests is not [_, .., var last] ? begun : begun with
+            {
+                Rules = [last.Test.Rule.Name],
+                Trial = last.Test.Number,
+                AfterRules = [.. tests[..^1].Select(each => $"{each.Test}")],
+            },
+        };
 
         SteppedTrial Create(ILockstepCluster cluster, SystemProfile known)
         {
-            trial = new RuleTrial(rule, own, cluster, known, choice.IsBaseline);
+            // The failure to confirm may be a failed restart after a power cut, which would otherwise switch power cuts off.
+            known = choice.IsConfirmation ? known with { FailsAfterPowerCut = false } : known;
+            var isReused = replays is null && rules.Count > 1 && !choice.RunsAlone;
+            trial = new RuleTrial(rule, own, cluster, known, choice.IsBaseline) { AskForNext = isReused ? AskForNext : null };
             trial.Conductor.Processes.WorstCrash = choice.IsKill ? CrashLimit.Kill : CrashLimit.Any;
             return trial;
         }
+
+        RuleTest? AskForNext()
+        {
+            var before = tests.Count;
+            Enter(share => Continue(tests, trial!.Conductor, share));
+            return tests.ElementAtOrDefault(before)?.Test;
+        }
     }
 
-    private static RuleTally CreateTally(Rule rule, bool comesAgain, IEnumerable<Replay> replays)
+    /// <summary>
+    /// Lists the next test of each rule, the most urgent first. Every rule gets one test before any gets a second. A sweep that stops at
+    /// its first finding confirms that finding first.
+    /// </summary>
+    private IEnumerable<WantedTest> Wanted(double elapsedShare) =>
+        from tally in Tallies
+        let next = tally.Next(replays is null ? elapsedShare : 1)
+        where next is not null
+        let order = (!(plan.StopAtViolation && next.Value.Rank < 0), tally.HasBegun, next.Value.Rank)
+        orderby order
+        select new WantedTest(tally, next.Value.Choice, order);
+
+    /// <summary>Gives a cluster another test, unless a more urgent one needs a new cluster.</summary>
+    private void Continue(List<WantedTest> tests, Conductor c, double elapsedShare)
     {
-        var tally = new RuleTally(rule) { ComesAgain = comesAgain };
+        var wanted = Wanted(elapsedShare)
+            .Where(each => (each.Test.Rule.WhyUntestable(c.Abilities) ?? each.Test.Rule.WhyUntestable(c.Profile)) is null).ToList();
+        var next = wanted.Find(each => each.Order == wanted[0].Order && each.Choice is { RunsAlone: false, IsRetry: false }
+            && each.Test.Rule.CanShareClusterWith(tests[0].Test.Rule));
+        if (next is null || tests.Count == MaxTestsPerCluster)
+            return;
+        next.Tally.Begin(next.Choice);
+        tests.Add(next);
+    }
+
+    /// <summary>Records the tests of a cluster that has stopped.</summary>
+    /// <returns>The lines for the log.</returns>
+    private string AddAll(List<WantedTest> tests, string name, RuleTrial? trial, TrialEnd end)
+    {
+        var last = tests[^1];
+        last.Tally.Seconds += end.Seconds - (trial?.Earlier.LastOrDefault()?.EndNs / 1e9 ?? 0);
+        if (tests.Count == 1)
+            return Add(last.Tally, last.Choice, name, trial, end);
+        var isInvalid = end.Verdict.Validity == Validity.Invalid;
+        var suspects = MayConcernEarlierTests(end.Verdict, trial!) ? tests : isInvalid ? [last] : [];
+        var lines = tests.Select((each, n) => $"\n    {each.Test}: " + (
+            suspects.Contains(each) ? Withdraw(each)
+            : each == last ? Add(last.Tally, last.Choice, name, trial, end)
+            : AddPass(each, trial!.Earlier[n]))).ToList();
+        var isBroken = RuleOutcome.From(end.Verdict, end.Result, last.Test.Rule).State == RuleState.Broken && suspects is [_];
+        foreach (var (n, failure) in TrialFailure.AllIn(end.Verdict, episode: null).Index())
+        {
+            Record(last.Test, new RuleFailure(last.Test.Rule, name, failure, isBroken && n == 0)
+            {
+                Number = last.Test.Number,
+                Crashes = trial!.Conductor.Processes.Crashes.WithoutImplied(),
+                After = [.. tests[..^1].Select(each => $"{each.Test}")],
+                Suspects = [.. suspects.Select(each => each.Test)],
+            });
+        }
+
+        if (suspects is not [])
+            Record(last.Test, trial!.Earlier.SelectMany(each => each.Checks).Concat(trial.CheckOutcomes).OfType<TrialOutcome.Warned>());
+        return string.Concat(lines);
+
+        string Withdraw(WantedTest test)
+        {
+            test.Tally.Withdraw(test.Choice);
+            return $"to be repeated on a new cluster, {end.Verdict.Summary}";
+        }
+    }
+
+    /// <summary>Whether the checks that run after a cluster has stopped found something that its last test may not have caused.</summary>
+    private static bool MayConcernEarlierTests(Verdict verdict, RuleTrial trial) => verdict.Validity == Validity.Invalid
+        ? trial.HasLastPassed || TrialFailure.CrashesIn(verdict).Any(each => each.ExitCode is null && each.TimeNs < trial.Earlier[^1].EndNs)
+        : RuleOutcome.DoubtAboutAllTests(verdict) is not null;
+
+    private string AddPass(WantedTest test, PassedRuleTest pass)
+    {
+        test.Tally.Add(test.Choice, new(RuleState.Held, pass.Evidence) { IsCaseSkipped = SkipsCase(pass.Checks) });
+        Record(test.Test, pass.Checks.Prepend(new TrialOutcome.Passed()));
+        if (test.Tally.Outcome?.State is RuleState.Held or RuleState.Untestable)
+            _explaining.Remove(test.Test.Rule);
+        return $"{RuleState.Held} at {pass.EndNs / 1e9:0.0} s, {pass.Evidence}";
+    }
+
+    private static RuleTally CreateTally(Rule rule, Plan plan, int rules, IEnumerable<Replay> replays)
+    {
+        var hasRivals = rules * MaxShareOfRule > 1;
+        var tally = new RuleTally(rule) { MaxSeconds = hasRivals ? MaxShareOfRule * plan.TimeLimitSeconds : double.PositiveInfinity };
         foreach (var known in replays.Where(each => each.Rule == rule))
             tally.WantPasses(known.Trial, known.Passes);
         return tally;
@@ -138,7 +257,8 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
     private string Add(RuleTally tally, TrialChoice choice, string name, RuleTrial? trial, TrialEnd end)
     {
         var (rule, outcome) = (tally.Rule, RuleOutcome.From(end.Verdict, end.Result, tally.Rule));
-        outcome = outcome with { IsCaseSkipped = trial?.SkippedChecks.Any(each => each.Waiver == Waivers.DiskFaultMissed.Id) is true };
+        var test = new RuleTest(rule, choice.Number);
+        outcome = outcome with { IsCaseSkipped = SkipsCase(trial?.CheckOutcomes ?? []) };
         var isCutShort = end.WhyStopped is not null && outcome is { State: RuleState.NotTested, HasCrashed: false };
         if (!choice.IsBaseline && trial?.WhyInconclusive(end) is { } doubt)
         {
@@ -148,24 +268,26 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
         {
             _cutShort.Add(rule);
             var blocker = trial?.Conductor.Profile.IsMeasured is true ? null : outcome.Blocker;
-            outcome = outcome with { Why = $"{end.WhyStopped}: {outcome.Why}", Blocker = blocker };
+            outcome = outcome with { Why = $"{end.WhyStopped}: {outcome.Why}", Blocker = blocker, IsCutShort = true };
         }
 
         var crashes = trial?.Conductor.Processes.Crashes.WithoutImplied() ?? TriggerClass.None;
-        var own = new LedgerEntry(rule.Name, new TrialOutcome.Passed()) { Trial = rule.Cases[choice.Number % rule.Variants] ?? "optional" };
+        if (tally.Trials == 0 && outcome.State == RuleState.Untestable && trial?.WhyUntestable() is not null)
+            tally.Settle(outcome); // All of its cases need this prerequisite.
+        if (choice.IsConfirmation)
+            _repeated.Add(test);
         foreach (var (n, failure) in TrialFailure.AllIn(end.Verdict, episode: null).Index())
         {
             var isBroken = n == 0 && outcome.State == RuleState.Broken && !choice.IsBaseline;
             var found = new RuleFailure(rule, name, failure, isBroken) { Number = choice.Number, Crashes = crashes };
-            _entries.Add((own with { Outcome = new TrialOutcome.Failed(failure.Id, failure.Harm) }, found));
+            Record(test, found with { After = [.. trial?.Earlier.Select(each => $"{each.Test}") ?? []] });
         }
 
         // One variant may lack a prerequisite that another does not need, so only the tally can declare a rule untestable.
         TrialOutcome[] others = choice.IsBaseline || end.Verdict.Validity == Validity.Invalid ? []
-            : outcome.State == RuleState.Held ? [own.Outcome]
+            : outcome.State == RuleState.Held ? [new TrialOutcome.Passed()]
             : [outcome.IsInconclusive ? new TrialOutcome.Inconclusive(outcome.Why) : new TrialOutcome.NotTriggered(outcome.Why)];
-        var checks = (trial?.CheckOutcomes ?? []).Select(each => each.WithCommand($"rules --rule {rule.Name}"));
-        _entries.AddRange(others.Concat(checks).Select(each => (own with { Outcome = each }, (RuleFailure?)null)));
+        Record(test, others.Concat(trial?.CheckOutcomes ?? []));
         if (trial?.Conductor is { Processes.CutsPower: false } killing)
             _whyKilled[rule] = Replay.WhyKillIsNotEnough(killing.Abilities);
         if (!(isCutShort && tally.HasOutcomeOf(choice)) && tally.Add(choice, outcome, crashes) && !outcome.HasCrashed)
@@ -175,20 +297,45 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
         return $"{outcome.State}, {(outcome.HasCrashed ? end.Verdict.Summary : outcome.Why)}";
     }
 
-    /// <summary>Names a failure after its rule, unless a baseline has failed too.</summary>
-    private RuleFailure Blame(RuleFailure each) =>
-        each.IsBroken && Tallies.First(tally => tally.Rule == each.Rule).Outcome?.State == RuleState.Broken
-            ? each with { Failure = each.Failure.Breaking(each.Rule) }
-            : each with { IsBroken = false };
-}
+    private static bool SkipsCase(IEnumerable<TrialOutcome> checks) =>
+        checks.OfType<TrialOutcome.Skipped>().Any(each => each.Waiver == Waivers.DiskFaultMissed.Id);
 
-/// <param name="Trial">The name of the trial that failed.</param>
-/// <param name="IsBroken">Whether the rule is to blame.</param>
-internal sealed record RuleFailure(Rule Rule, string Trial, TrialFailure Failure, bool IsBroken)
-{
-    /// <summary>The number that <c>--trial</c> takes.</summary>
-    public int Number { get; init; }
+    private static LedgerEntry EntryOf(RuleTest test, TrialOutcome outcome) =>
+        new(test.Rule.Name, outcome.WithCommand($"rules --rule {test.Rule.Name}")) { Trial = test.Case ?? "optional" };
 
-    /// <summary>The kinds of crashes and disk errors that the trial had.</summary>
-    public TriggerClass Crashes { get; init; }
+    private void Record(RuleTest test, IEnumerable<TrialOutcome> outcomes) =>
+        _entries.AddRange(outcomes.Select(each => (EntryOf(test, each), (RuleFailure?)null)));
+
+    private void Record(RuleTest test, RuleFailure found)
+    {
+        _entries.Add((EntryOf(test, new TrialOutcome.Failed(found.Failure.Id, found.Failure.Harm)), found));
+        var all = Recorded.ToList();
+        _entries.RemoveAll(each => each.Failure is { } failure && all.Exists(failure.IsConfirmedBy));
+    }
+
+    private IEnumerable<RuleFailure> Recorded => _entries.Select(each => each.Failure).OfType<RuleFailure>();
+
+    private RuleTally TallyOf(Rule rule) => Tallies.First(tally => tally.Rule == rule);
+
+    private RuleFailure? UnconfirmedFailureOf(RuleTally tally) => tally.Outcome?.State > RuleState.Held ? null
+        : Recorded.FirstOrDefault(each => each.Rule == tally.Rule && each is { Suspects: not [], Failure.Crash: null });
+
+    private TrialOutcome.Failed OutcomeOf(RuleFailure each) => new(Blame(each).Failure.Id, each.Failure.Harm)
+    {
+        DecidesSubject = Blame(each).IsBroken || (each.IsBroken && TallyOf(each.Rule) is { IsSuspected: true, HasFinding: true }),
+    };
+
+    /// <summary>
+    /// Blames the rule for a failure once a baseline has passed. The failure has the rule's id from the start, unless a baseline fails,
+    /// so that an expected finding is recognized even if the time runs out.
+    /// </summary>
+    private RuleFailure Blame(RuleFailure each) => each.IsBroken && (each.Suspects is not [] || TallyOf(each.Rule).IsSuspected)
+        ? each with { Failure = each.Failure.Breaking(each.Rule), IsBroken = TallyOf(each.Rule).Outcome?.State == RuleState.Broken }
+        : each with { IsBroken = false };
+
+    /// <param name="Order">Tests with the same value are equally urgent.</param>
+    private sealed record WantedTest(RuleTally Tally, TrialChoice Choice, (bool, bool, int) Order)
+    {
+        public RuleTest Test => new(Tally.Rule, Choice.Number);
+    }
 }

@@ -10,11 +10,11 @@ internal sealed class RuleTally(Rule rule)
     /// <summary>How often a variant is attempted. Nodes have random timeouts, so one failed setup is not final.</summary>
     private const int MaxAttempts = 6;
 
-    /// <summary>How often a case that was never set up is attempted while time remains.</summary>
-    private const int MaxAttemptsWithTime = 30;
+    /// <summary>How often a variant is attempted while its setups fail in different ways.</summary>
+    private const int MaxAttemptsWithNewFailures = 12;
 
-    /// <summary>The shares of the time limit during which passed cases are repeated, and failed setups get extra attempts.</summary>
-    private const double ShareForRepeats = 0.1, ShareForAttempts = 0.6;
+    /// <summary>The share of the time limit during which passed cases are repeated.</summary>
+    private const double ShareForRepeats = 0.1;
 
     /// <summary>How often a variant must lack a prerequisite or crash before it is given up, and how often a passing case is run.</summary>
     private const int FewAttempts = 2;
@@ -24,21 +24,24 @@ internal sealed class RuleTally(Rule rule)
 
     private const int RepeatRank = 100;
 
+    private static readonly RuleOutcome PassedEarlier = new(RuleState.Held, "it passed earlier in this validation");
+
     private readonly Variant[] _variants = [.. rule.Cases.Select((name, number) => new Variant(number, name))];
     private RuleOutcome? _failure, _fixed;
     private Suspicion? _suspicion;
 
     public Rule Rule => rule;
 
-    /// <summary>Whether a later sweep retries the rule if it stays undecided. A failed setup then gets only a few attempts now.</summary>
-    public bool ComesAgain { get; init; }
+    /// <summary>After its tests have taken this long, a failed setup is not retried. Each case still gets its first test.</summary>
+    public double MaxSeconds { get; init; } = double.PositiveInfinity;
+
+    /// <summary>The real time that its tests have taken.</summary>
+    public double Seconds { get; set; }
 
     public int Trials { get; private set; }
 
     /// <summary>Whether its first trial has begun.</summary>
-    public bool HasBegun => _variants.Any(variant => variant.Attempts > 0);
-
-    public int PassedTrials => _variants.Sum(variant => variant.Passed);
+    public bool HasBegun => _variants.Any(variant => variant.Attempts > 0 || variant.IsWithdrawn);
 
     /// <summary>The crash that breaks the rule, as far as trials have shown; null unless a rule with restarts is broken.</summary>
     public TriggerEvidence? Trigger => _suspicion switch
@@ -51,9 +54,12 @@ internal sealed class RuleTally(Rule rule)
 
     public int PassedVariants => _variants.Count(variant => variant.Passed > 0);
 
-    /// <summary>Whether every approach to setting up some case has failed, so that more time would hardly help.</summary>
+    /// <summary>Whether the setup of some case has failed twice in the same way, so that more time would hardly help.</summary>
     public bool IsStuck => _variants.Where(variant => variant.Case is not null).GroupBy(variant => variant.Case)
-        .Any(same => same.All(variant => variant.Passed == 0) && same.Sum(variant => variant.Attempts - variant.Running) >= MaxAttempts);
+        .Any(same => same.All(variant => variant.Passed == 0) && same.Any(variant => variant.SetupFailures.HasRepeated));
+
+    /// <summary>Whether a test has failed after the decisive action, and no baseline has failed.</summary>
+    public bool IsSuspected => _suspicion is { Passed: > 0 } or { Crash: null };
 
     /// <summary>Whether a failure is known, and no baseline of it is still to come.</summary>
     public bool HasFinding => _suspicion is null ? _failure is not null : _suspicion.IsDecided;
@@ -71,6 +77,8 @@ internal sealed class RuleTally(Rule rule)
         Variant[] failed = trial is { } number ? [VariantOf(new(number))] : [.. _variants.DistinctBy(variant => variant.Case)];
         foreach (var variant in failed)
             variant.Wanted = Math.Max(variant.Wanted, (passes + failed.Length - 1) / failed.Length);
+        if (trial is { } exact)
+            failed[0].FirstNumber = exact;
     }
 
     /// <summary>Counts the passes of a trial's variant. If the trial is not known, all variants count once the rule has passed.</summary>
@@ -80,6 +88,20 @@ internal sealed class RuleTally(Rule rule)
 
     /// <summary>The best outcome of the variant of a trial, or that of the rule if there is none.</summary>
     public RuleOutcome? OutcomeOf(int? trial) => (trial is { } number ? VariantOf(new(number)).Outcome : null) ?? Outcome;
+
+    /// <summary>Skips a case that an earlier sweep of the same validation has passed.</summary>
+    public void NotePassedEarlier(string name)
+    {
+        if (Array.Find(_variants, each => each.Case == name) is { } variant)
+            (variant.Attempts, variant.Passed, variant.Outcome) = (1, FewAttempts, PassedEarlier);
+    }
+
+    /// <summary>Takes back a test whose reused cluster has failed. It runs again soon, on a cluster of its own.</summary>
+    public void Withdraw(TrialChoice choice)
+    {
+        var variant = VariantOf(choice);
+        (variant.Attempts, variant.Running, variant.IsWithdrawn) = (variant.Attempts - 1, variant.Running - 1, true);
+    }
 
     /// <summary>The trial that is most wanted, with its rank among those of all rules; null if none is.</summary>
     /// <param name="elapsedShare">The share of the sweep's time limit that has passed.</param>
@@ -95,10 +117,14 @@ internal sealed class RuleTally(Rule rule)
 
         var ranked =
             from variant in _variants
-            let rank = _fixed is null ? RankOf(variant, elapsedShare < ShareForAttempts ? MaxAttemptsWithTime : MaxAttempts) : null
+            let rank = _fixed is null ? RankOf(variant) : null
             where rank < RepeatRank || (elapsedShare < ShareForRepeats && rank is not null)
             orderby rank
-            select (new TrialChoice(variant.Number + (variant.Attempts * rule.Variants)), rank.Value);
+            select (new TrialChoice(variant.FirstNumber + (variant.Attempts * rule.Variants))
+            {
+                IsConfirmation = variant.IsWithdrawn,
+                IsRetry = variant.Outcome is { State: not RuleState.Held },
+            }, rank.Value);
         return ranked.Select(each => ((TrialChoice, int)?)each).FirstOrDefault();
     }
 
@@ -110,6 +136,7 @@ internal sealed class RuleTally(Rule rule)
         var attempts = choice.IsBaseline ? _suspicion! : choice.IsKill ? _suspicion!.Kills : VariantOf(choice);
         attempts.Attempts++;
         attempts.Running++;
+        VariantOf(choice).IsWithdrawn &= !choice.IsConfirmation;
     }
 
     /// <summary>Records the trial in which a kill stood in for the power cut.</summary>
@@ -137,6 +164,8 @@ internal sealed class RuleTally(Rule rule)
         variant.RuledOut += outcome.IsRuledOut ? 1 : 0;
         variant.HasFailed |= outcome.State >= RuleState.FailedEarlier;
         variant.Inconclusive += outcome.IsInconclusive ? 1 : 0;
+        if (outcome is { State: RuleState.NotTested, HasCrashed: false, IsInconclusive: false, IsCutShort: false })
+            variant.SetupFailures.Add(outcome.Why);
         foreach (var resolved in _variants.Where(each => each.Case == variant.Case && outcome.State == RuleState.Held))
             resolved.Inconclusive = 0;
         if (outcome.State <= RuleState.Held && !(outcome.State < variant.Outcome?.State))
@@ -182,9 +211,11 @@ internal sealed class RuleTally(Rule rule)
     /// <summary>
     /// Ranks a variant: first attempts of each case come first, then retries of failed setups, and repeats of passes last.
     /// </summary>
-    private int? RankOf(Variant variant, int maxAttempts)
+    private int? RankOf(Variant variant)
     {
         var ofCase = _variants.Where(each => each.Case == variant.Case).ToArray();
+        if (variant.IsWithdrawn)
+            return -1;
         if (LacksPasses(variant))
             return variant.Attempts;
 
@@ -193,7 +224,9 @@ internal sealed class RuleTally(Rule rule)
         var mustWait = ruledOut is [] ? ofCase.Any(each => each.Running > 0) : variant.Running > 0;
         if (mustWait || ofCase.Any(each => each.HasFailed) || ruledOut.Any(each => each.Wanted > 0))
             return null;
-        if (variant.Untestable >= FewAttempts || variant.Inconclusive > FewAttempts || variant.Attempts >= maxAttempts)
+        if (variant.Untestable >= FewAttempts || variant.RuledOut > 0 || variant.Inconclusive > FewAttempts)
+            return null;
+        if (variant.Attempts >= MaxAttemptsWithNewFailures)
             return null;
         if (variant.Inconclusive > 0)
             return 1;
@@ -201,9 +234,15 @@ internal sealed class RuleTally(Rule rule)
             return variant.Attempts == 0 ? 1 : null;
         if (ofCase.Sum(each => each.Passed) is > 0 and var built)
             return built < FewAttempts && variant.Passed > 0 ? RepeatRank : null;
-        if (ComesAgain && variant.Attempts >= FewAttempts && ofCase.Sum(each => each.Attempts) >= MaxAttempts)
-            return null;
-        return ofCase.All(each => each.Attempts == 0) ? 0 : 1 + variant.Attempts;
+        if (ofCase.All(each => each.Attempts == 0))
+            return 0;
+        if (ruledOut is not [] && variant.Attempts == 0)
+            return 1;
+
+        // Each approach may fail twice in the same way. Approaches are the case's variants, the races of candidates, or the two orders of
+        // the followers.
+        var approaches = ofCase.Length > 1 ? 1 : rule.Prerequisites.HasFlag(RulePrerequisites.Terms) ? 3 : 2;
+        return variant.SetupFailures.IsHopeless(approaches) || Seconds > MaxSeconds ? null : 1 + variant.Attempts;
     }
 
     /// <summary>
@@ -213,14 +252,14 @@ internal sealed class RuleTally(Rule rule)
     private RuleOutcome Broken(Suspicion suspicion) => suspicion.Passed > 0 ? suspicion.Outcome
         : suspicion.Crash is { } crash
             ? new(RuleState.FailedEarlier, $"{suspicion.Outcome.Why}; without {rule.DecisiveAction}, {crash.Why}")
-        : suspicion.Outcome with { Why = $"{suspicion.Outcome.Why} (no test has shown whether that needs {rule.DecisiveAction})" };
+        : new(RuleState.FailedEarlier, $"{suspicion.Outcome.Why} (no test has shown whether that needs {rule.DecisiveAction})");
 
     /// <summary>Each case has the best outcome of its variants, and the rule has the worst of its cases.</summary>
     private RuleOutcome? WithoutFailure()
     {
         var cases = _variants.Where(variant => variant.Case is not null).GroupBy(variant => variant.Case!)
             .Select(same => (Name: Rule.DescribeCase(same.Key), Outcome: BestOf([.. same.Select(variant => variant.Outcome)])))
-            .ToList();
+            .OrderBy(each => each.Outcome == PassedEarlier).ToList();
         if (cases.All(each => each.Outcome is null))
             return null;
         if (cases.All(each => each.Outcome?.State == RuleState.Held))
@@ -255,7 +294,8 @@ internal sealed class RuleTally(Rule rule)
 
     private sealed class Variant(int number, string? name) : Attempted
     {
-        public int Number => number;
+        /// <summary>The number of its first test. A replay starts with the one that failed, because that selects the setup.</summary>
+        public int FirstNumber { get; set; } = number;
 
         public string? Case => name;
 
@@ -272,6 +312,10 @@ internal sealed class RuleTally(Rule rule)
         public int Untestable { get; set; }
 
         public bool HasFailed { get; set; }
+
+        public bool IsWithdrawn { get; set; }
+
+        public SetupFailures SetupFailures { get; } = new();
 
         /// <summary>The number of inconclusive trials since the case last passed.</summary>
         public int Inconclusive { get; set; }
@@ -310,4 +354,13 @@ internal sealed record TrialChoice(int Number, bool IsBaseline = false)
 {
     /// <summary>Whether a kill stands in for its power cut.</summary>
     public bool IsKill { get; init; }
+
+    /// <summary>Whether it repeats a test whose reused cluster has failed.</summary>
+    public bool IsConfirmation { get; init; }
+
+    /// <summary>Whether an earlier test of its variant was not set up. It then starts on a new cluster.</summary>
+    public bool IsRetry { get; init; }
+
+    /// <summary>Whether it investigates a failure, and so has its cluster to itself.</summary>
+    public bool RunsAlone => IsBaseline || IsKill || IsConfirmation;
 }

@@ -3,38 +3,54 @@ using static RaftTorture.Lockstep.TrialResult;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>One run of a rule's scenario on a new cluster. What the scenario states here is its only evidence.</summary>
+/// <summary>Runs tests of rules on one cluster, until one does not pass. What a scenario states here is its only evidence.</summary>
 /// <param name="isBaseline">Whether the scenario leaves out its decisive action, to show whether a failure needs it.</param>
 internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, SystemProfile known, bool isBaseline = false)
     : SteppedTrial(plan, cluster, known)
 {
-    private readonly int _number = plan.Trial ?? 0;
+    private readonly RuleTest[] _planned = [.. (plan.AfterRules ?? []).Select(text => RuleTest.Parse(text)!), new(rule, plan.Trial ?? 0)];
     private readonly List<string> _observations = [], _controls = [];
+    private RuleTest _test = new(rule, plan.Trial ?? 0);
     private string? _missing, _ruledOut;
+    private Func<bool>? _isToBlame;
+
+    /// <summary>Returns another test for this cluster once the planned ones have passed, or null to stop.</summary>
+    public Func<RuleTest?>? AskForNext { get; init; }
+
+    /// <summary>The tests before the last one. The trial's own result is that of the last.</summary>
+    public List<PassedRuleTest> Earlier { get; } = [];
+
+    /// <summary>Whether the last test passed too, as far as can be told before the cluster stops and its logs are checked.</summary>
+    public bool HasLastPassed { get; private set; }
 
     /// <summary>All nodes at the start of the scenario, the leader first.</summary>
     public Member[] Nodes { get; private set; } = [];
 
     /// <summary>How many trials of its variant come before it.</summary>
-    public int Attempt => _number / rule.Variants;
+    public int Attempt => _test.Number / _test.Rule.Variants;
 
     /// <summary>False in a baseline, which leaves out the decisive action.</summary>
-    public bool TakesDecisiveAction => !isBaseline;
+    public bool TakesDecisiveAction => !isBaseline || IsBeforeOwnRule;
+
+    private bool IsBeforeOwnRule => Earlier.Count < _planned.Length - 1;
 
     /// <summary>The conductor, and the first three nodes.</summary>
     public void Deconstruct(out Conductor conductor, out Member leader, out Member second, out Member third) =>
         (conductor, leader, second, third) = (Conductor, Nodes[0], Nodes[1], Nodes[2]);
 
     /// <summary>Chooses by the trial's variant. There is one choice for each of the rule's <see cref="Rule.Cases"/>.</summary>
-    public T Variant<T>(params T[] choices) => choices[_number % rule.Variants];
+    public T Variant<T>(params T[] choices) => choices[_test.Number % _test.Rule.Variants];
 
     /// <summary>Marks the moment from which a failure is blamed on the rule.</summary>
-    public void BeginTest() => (HasBegun, Conductor.IsAtDecisiveStep) = (true, true);
+    public void BeginTest() => (HasBegun, Conductor.IsAtDecisiveStep) = (!IsBeforeOwnRule, true);
 
     /// <summary>
     /// Undoes <see cref="BeginTest"/>, because the intended situation did not arise, or the system was seen to obey the rule.
     /// </summary>
     public void CancelTest() => HasBegun = false;
+
+    /// <summary>Cancels the test after the final checks unless a condition holds then. It is for responses that may still arrive.</summary>
+    public void BlameOnlyIf(Func<bool> condition) => _isToBlame = condition;
 
     /// <summary>
     /// Records a fact that the test depends on. If it was not seen, the rule counts as not tested, but the scenario continues.
@@ -65,9 +81,32 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
             throw new FindingException(OneLeaderCheck.TwoLeaders, sentence);
     }
 
-    public override string? WhyUntestable() => rule.WhyUntestable(Conductor.Abilities) ?? rule.WhyUntestable(Conductor.Profile);
+    public override string? WhyUntestable() => _test.Rule.WhyUntestable(Conductor.Abilities) ?? _test.Rule.WhyUntestable(Conductor.Profile);
 
     protected override void RunScenario()
+    {
+        var c = Conductor;
+        for (_test = _planned[0]; ;)
+        {
+            RunTest();
+            c.Checks.ThrowDeferredFinding();
+            HasLastPassed = Situation is { IsSetUp: true } && c.WhyInconclusive is null && !LeaderReadCheck.HasViolation(c);
+            var isIntact = c.QuorumProblem is null && c.All.All(node => node.Membership == Membership.Voter);
+            var next = HasLastPassed ? _planned.ElementAtOrDefault(Earlier.Count + 1) ?? (isIntact ? AskForNext?.Invoke() : null) : null;
+            if (next is null)
+                break;
+            Earlier.Add(new(_test, Situation!.Summary, [.. CheckOutcomes], c.Cluster.ElapsedNs));
+            (_test, _missing, _ruledOut, _isToBlame, Situation, HasBegun, HasLastPassed) = (next, null, null, null, null, false, false);
+            _observations.Clear();
+            _controls.Clear();
+            c.Clients.Keys.Clear();
+        }
+
+        if (IsBeforeOwnRule)
+            Situation = NotSetUp($"the earlier test {_test} did not pass: {Situation!.Summary}");
+    }
+
+    private void RunTest()
     {
         var c = Conductor;
         var leader = c.Stabilize();
@@ -85,26 +124,33 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
             $"{leader} leads{(c.Profile.HasTerms ? $" term {leader.Term}" : "")}, and {Member.Names(c.Others(leader))} follow it.");
         var built = Build();
         Situation = built.IsSetUp || built.IsRuledOut ? null : built;
-        var gap = FinalChecks.Run(c);
-        Situation ??= gap is null ? built : NotSetUp(WithConnections($"in the final checks, {gap}"));
+        try
+        {
+            var gap = FinalChecks.Run(c);
+            Situation ??= gap is null ? built : NotSetUp(WithConnections($"in the final checks, {gap}"));
+        }
+        finally
+        {
+            HasBegun &= _isToBlame?.Invoke() ?? true;
+        }
     }
 
     private TrialResult Build()
     {
         try
         {
-            Conductor.StatusLag.During(
-                rule.Prerequisites.HasFlag(RulePrerequisites.Terms) ? Conductor.Profile.StatusLagNs : 0, () => rule.Scenario(this));
-            if (isBaseline)
-                return new(IsSetUp: true, $"set up without {rule.DecisiveAction}");
+            var needsTerms = _test.Rule.Prerequisites.HasFlag(RulePrerequisites.Terms);
+            Conductor.StatusLag.During(needsTerms ? Conductor.Profile.StatusLagNs : 0, () => _test.Rule.Scenario(this));
+            if (!TakesDecisiveAction)
+                return new(IsSetUp: true, $"set up without {_test.Rule.DecisiveAction}");
             SetupFailedException.Require(_missing is null, _missing ?? "");
             if (_ruledOut is not null)
                 return Untestable(_ruledOut) with { IsRuledOut = true };
 
             // An optional variant does not decide its rule, so it needs no control. It must be able to pass as the replay of a finding.
-            var hasControl = _controls.Count > 0 || rule.Cases[_number % rule.Variants] is null;
+            var hasControl = _controls.Count > 0 || _test.Case is null;
             SetupFailedException.Require(_observations.Count > 0 && hasControl, "the scenario has no observation, or no control");
-            var isKilled = rule.RestartsNodes && !Conductor.Processes.CutsPower;
+            var isKilled = _test.Rule.RestartsNodes && !Conductor.Processes.CutsPower;
             var kill = isKilled ? ". The power cut was replaced by kill -9, which cannot expose a missing fsync" : "";
             var controls = string.Join("; ", _controls.DefaultIfEmpty("none"));
             var evidence = $"{string.Join("; ", _observations)}. Control experiment: {controls}{kill}";

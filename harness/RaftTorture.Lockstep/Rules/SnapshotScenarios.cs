@@ -89,6 +89,9 @@ internal sealed class Lag
     /// </summary>
     public const int FewWrites = 150, ManyWrites = 1200;
 
+    /// <summary>Enough large writes to recognize the snapshot of a node that takes one on request and retains few entries.</summary>
+    private const int WritesBeforeCommand = 40;
+
     public const string Advice = "lower the snapshot threshold and retain fewer entries, or add 'operator.snapshot' to the target file";
 
     public static readonly string NoSnapshots = $"snapshots, but {ManyWrites} writes caused none: {Advice}";
@@ -111,11 +114,18 @@ internal sealed class Lag
     public int Count { get; }
 
     /// <summary>
+    /// The index of a snapshot that the leader took on request, if further entries followed it; otherwise null. A follower with a snapshot
+    /// at that index has installed it.
+    /// </summary>
+    public long? RequestedSnapshot { get; set; }
+
+    /// <summary>
     /// Whether the follower, which must have caught up, did so from a snapshot. The leader may report sending one. Otherwise it is inferred
     /// from receiving fewer bytes than the compressed values need, unless the leader reports that it has no such snapshot.
     /// </summary>
     public bool IsSnapshot =>
-        Leader.HasSentSnapshot || _jump is not null || (_received() < 2 * _entryBytes / 3 && !(Leader.Snapshot <= _appliedBefore));
+        Leader.HasSentSnapshot || _jump is not null || (RequestedSnapshot is { } index && Behind.Snapshot == index)
+        || (_received() < 2 * _entryBytes / 3 && !(Leader.Snapshot <= _appliedBefore));
 
     public string Evidence => Leader.HasSentSnapshot
         ? $"{Leader} reported sending one"
@@ -125,7 +135,10 @@ internal sealed class Lag
     public static int CountFor(Conductor c, int attempt)
     {
         RequirePrerequisite(c.Profile.SnapshotEntries != 0, NoSnapshots);
-        return c.Profile.SnapshotEntries is { } known ? Math.Min(known * (1 + attempt), ManyWrites) : attempt == 0 ? FewWrites : ManyWrites;
+        int[] guesses = c.Abilities.CanSnapshot ? [WritesBeforeCommand, FewWrites] : [FewWrites];
+        return c.Profile.SnapshotEntries is { } known ? Math.Min(known * (1 + attempt), ManyWrites)
+            : attempt < guesses.Length ? guesses[attempt]
+            : ManyWrites;
     }
 
     /// <summary>The leader goes on without a node, for long enough to compact its log.</summary>

@@ -107,16 +107,19 @@ internal static class VoteScenarios
             $"{candidate} leads term {nextTerm}, although no node has received its RequestVote");
         RequirePrerequisite(hasArrived, "a late vote, but a candidate closes its connection before the next term");
         trial.Observe(hasArrived, $"a vote from term {term} reached {candidate} in term {nextTerm}, and it did not win");
-        trial.Control(c.TryElect(candidate, [voter], 2 * LongestTimeout, votersGetTime: false),
+        trial.Control(c.TryElect(candidate, [voter], 2 * LongestTimeout, votersGetTime: false) || WinsAfterWait(c, candidate, voter),
             $"it wins when {voter} receives its request");
     }
 
-    /// <summary>The leader steps down without a new term, and is then a voter that knows no leader.</summary>
+    /// <summary>The leader steps down, and is then a voter that knows no leader.</summary>
     /// <param name="deaf">A node that does not get its last heartbeats; null for none.</param>
-    private static void StepDownToVoter(Conductor c, Member leader, Member? deaf = null)
+    private static void StepDownToVoter(Conductor c, Member leader, Member? deaf = null, bool losesRequests = false)
     {
         var followers = Array.FindAll(c.Others(leader), node => node != deaf);
+        var term = leader.Term;
         c.StepDown(leader);
+        if (leader.Term > term && !c.Profile.HasPreVotes)
+            SplitVote(c, leader, losesRequests);
         c.Network.Release(c.Network.Waiting([leader], followers));
         if (!leader.Leads)
             return;
@@ -135,6 +138,21 @@ internal static class VoteScenarios
                 c.Elapse(c.All, elections: 0.3); // It may complete its start on a timer.
             }
         }
+    }
+
+    /// <summary>
+    /// Uses up the term of a leader that stepped down by starting an election. It has voted for itself there, so the scenario needs the
+    /// next term. The others become candidates too, which also ends any lease that makes them ignore vote requests.
+    /// </summary>
+    /// <param name="losesRequests">Whether their requests are lost. A node that votes twice would grant one, and begin a lease.</param>
+    private static void SplitVote(Conductor c, Member candidate, bool losesRequests)
+    {
+        foreach (var node in c.Others(candidate))
+            c.TimeOut(node);
+        if (losesRequests)
+            c.Network.Lose(c.All, c.All);
+        c.Deliver(c.All);
+        c.AddToTimeline($"All nodes time out, and each votes for itself in term {candidate.Term}.");
     }
 
     /// <param name="terms">How often it times out, if that begins a term each time.</param>
@@ -174,11 +192,11 @@ internal static class VoteScenarios
             return (race, null);
         }
 
-        Burst[]? preVotes = null;
-        StepDownToVoter(c, voter);
+        var (preVotes, term) = ((Burst[]?)null, voter.Term);
+        StepDownToVoter(c, voter, losesRequests: trial.Attempt >= 3);
 
         // Terms in between let the second one use up pooled connections that a restart has ended. But idle ones may time out meanwhile.
-        BeginCampaign(c, first, voter, CollectPreVote, terms: restarts == (trial.Attempt % 2 == 0) ? 4 : 1);
+        BeginCampaign(c, first, voter, CollectPreVote, terms: restarts == (trial.Attempt % 2 == 0) && voter.Term == term ? 4 : 1);
         return (race, preVotes);
 
         void CollectPreVote()

@@ -34,7 +34,7 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<CampaignFinding>? Merged { get; init; }
 
-    /// <summary>Of a validation: the <see cref="TriedFaults"/> that the next one leaves out; null for none.</summary>
+    /// <summary>Of a validation: the <see cref="TriedTests"/> that the next one runs last; null for none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Tried { get; init; }
 
@@ -62,7 +62,7 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
         var renamed = replayed.Where(each => each.Id is not null && each.Id != each.Finding.Signature).ToList();
         return point with
         {
-            Tried = validation.IsRetest ? null : TriedFaults.After(validation),
+            Tried = validation.IsRetest ? null : TriedTests.After(validation),
             Passed = [.. replayed.Where(each => each is { Count: > 0, Id: null }).Select(each => each.Finding)],
             Merged = [],
             Renamed = renamed is [] ? null : [.. renamed.Select(each => new RenamedFinding(each.Finding, each.Id!))],

@@ -41,7 +41,7 @@ public sealed record RuleRow(Rule Rule, RuleOutcome Outcome) : SweepRow
     {
         RuleState.Broken when Rule.IsCrash => Rule.Violation,
         RuleState.Broken => $"{Rule.Name} is violated: {Rule.Violation}",
-        RuleState.FailedEarlier => $"The system failed in the {Rule.Name} scenario, but not because of that rule.",
+        RuleState.FailedEarlier => $"The system failed in the {Rule.Name} scenario, but that rule was not shown to be the cause.",
         RuleState.Held => $"{Rule.Name} passed: {Rule.Statement}",
         _ => $"{Rule.Name} was not tested.",
     };

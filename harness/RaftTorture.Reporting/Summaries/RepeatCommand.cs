@@ -111,6 +111,7 @@ public static class RepeatCommand
             .. plan.StopAtViolation ? new[] { "--stop-at-violation" } : [],
             .. Unless("--check-time-limit", Text(plan.CheckSeconds), Text(usual.CheckSeconds)),
             .. Unless("--check-memory", Text(plan.CheckBytes), Text(usual.CheckBytes)),
+            .. Unless("--defer-situations", string.Join(',', plan.DeferredSituations ?? []), ""),
             .. Unless("--revision", $"{plan.Revision}", ""),
         ];
     }
@@ -125,6 +126,7 @@ public static class RepeatCommand
         .. plan.SystemOptions.Select(option => $"--system-option={option}"),
         .. Unless("--rule", string.Join(',', plan.Rules ?? []), ""),
         .. Unless("--trial", $"{plan.Trial}", ""),
+        .. Unless("--after-rule", string.Join(',', plan.AfterRules ?? []), ""),
         .. plan.Activities is { } activities ? Unless("--activity", string.Join(',', activities), Activity.Any) : [],
         .. (plan.Episodes ?? []).SelectMany(episode => (string[])["--episode", episode]),
         .. plan.Trial is not null && usual.Nodes.AsSpan().StartsWith(plan.Nodes.AsSpan())

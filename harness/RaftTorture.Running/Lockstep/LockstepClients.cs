@@ -87,6 +87,22 @@ internal sealed class LockstepClients(ICluster cluster, ISteppedWorld world, His
         }
     }
 
+    /// <inheritdoc cref="ILockstepCluster.ReadLocally"/>
+    public IReadOnlyList<Value>? ReadLocally(string node, IReadOnlyList<string> keys) => Ask<List<Value>>(async abandon =>
+    {
+        await using var client = cluster.OpenLocalClient(node);
+        var values = new List<Value>();
+        foreach (var key in keys)
+        {
+            var read = await client.InvokeAsync(new Operation(Functions.Read, key, Value.Absent), abandon).WaitAsync(abandon);
+            if (read is not Completion.Ok ok || (client.AnsweredBy ?? node) != node)
+                return null;
+            values.Add(ok.Value);
+        }
+
+        return values;
+    });
+
     public void Dispose()
     {
         foreach (var call in _calls)

@@ -162,6 +162,12 @@ public sealed record Plan
     /// <summary>In the <c>lockstep</c> world, the only trial to run of one rule, from 0; null for as many as the rules need.</summary>
     public int? Trial { get; init; }
 
+    /// <summary>With <see cref="Trial"/>, the tests that run first on the same cluster, such as <c>one-vote/0</c>; null for none.</summary>
+    public ImmutableArray<string>? AfterRules { get; init; }
+
+    /// <summary>The situations that the paced schedule sets up only after all others; null for none.</summary>
+    public ImmutableArray<string>? DeferredSituations { get; init; }
+
     /// <summary>In the <c>lockstep</c> world, the activities to fuzz, or <c>all</c>; null to test rules instead.</summary>
     public ImmutableArray<string>? Activities { get; init; }
 

@@ -78,14 +78,16 @@ internal sealed class PacedSchedule(Plan plan) : IGeneratedSchedule
     /// </summary>
     /// <remarks>
     /// The situations are dealt into shares, and a seed begins with its own. So consecutive seeds complement each other, however few
-    /// situations a run gets through.
+    /// situations a run gets through. If the plan defers some situations, the run begins with all the others instead.
     /// </remarks>
     private static IEnumerable<Situation?> Order(Scene scene, SeededRandom random)
     {
         Situation[] opening = [Situations.LostLeader, Situations.PausedLeader], cheap = [Situations.NewLeader, Situations.PausedLeader];
         var possible = Situations.For(scene.Plan).Where(each => each.IsPossible(scene)).OrderBy(each => each.Urgency).ToList();
         var share = ((scene.Plan.Seed % Shares) + Shares) % Shares;
-        var own = possible.Except(opening).Where((_, index) => index % Shares == share).ToList();
+        var own = possible.Except(opening)
+            .Where((each, index) => scene.Plan.DeferredSituations is { } later ? !later.Contains(each.Name) : index % Shares == share)
+            .ToList();
         foreach (var situation in opening.Concat(Shuffled(own)))
             yield return situation;
         var count = 0;

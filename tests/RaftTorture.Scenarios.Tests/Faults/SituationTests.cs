@@ -24,6 +24,18 @@ public sealed class SituationTests
     }
 
     [Test]
+    public void Deferred_situations_come_after_those_that_an_earlier_run_did_not_reach()
+    {
+        var plan = Default with { TimeLimitSeconds = 20 };
+        var reached = Causes(plan).OfType<string>().Except(["return"]).Take(7).ToList();
+
+        var next = Causes(plan with { DeferredSituations = [.. reached] }).Except(["return"]).Take(7).ToList();
+
+        Assert.That(next, Has.Count.EqualTo(7));
+        Assert.That(next.Intersect(reached), Is.EqualTo(reached[..2]), "every run opens with the same two");
+    }
+
+    [Test]
     public void A_paused_leader_wakes_up_to_a_read_of_what_its_successor_wrote()
     {
         var cluster = Run(new(Default with { TimeLimitSeconds = 4 }));

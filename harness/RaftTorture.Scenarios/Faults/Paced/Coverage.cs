@@ -9,6 +9,8 @@ public static class Coverage
     /// <summary>The reason of a situation for which only time was missing.</summary>
     internal const string NoTurn = "the run ended before its turn: increase --time-limit, or run more seeds with --test-count";
 
+    internal static IEnumerable<string> SituationNames => Situations.All.Select(each => each.Name).Distinct();
+
     /// <summary>A row for each situation that the run could have had; empty if it was not paced.</summary>
     /// <remarks>If the run recorded none, its receipts show which situations began, but not which were built. Empty without any.</remarks>
     public static ImmutableArray<SituationCoverage> For(RunRecord record)

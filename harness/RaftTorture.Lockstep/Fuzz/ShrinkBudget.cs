@@ -1,0 +1,30 @@
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>Divides the clusters' time between searching and shrinking, so that a few frequent bugs cannot use all of it.</summary>
+/// <remarks>All times are shares of the time limit.</remarks>
+internal sealed class ShrinkBudget
+{
+    /// <summary>The most that shrinking gets for a new failure, and for one that is probably a finding already.</summary>
+    private const double ShareForNew = 0.5, ShareForDuplicates = 0.2;
+
+    /// <summary>From this moment on, new failures come first, so that the report can give their triggers.</summary>
+    private const double LastPhase = 0.8;
+
+    private double _now, _searched, _shrunk;
+
+    /// <summary>The number of clusters that are searching.</summary>
+    public int Searching { get; set; }
+
+    /// <summary>The number of clusters that are shrinking a failure.</summary>
+    public int Shrinking { get; set; }
+
+    /// <summary>Charges the time since the last call to the clusters that are running.</summary>
+    public void AdvanceTo(double now)
+    {
+        var passed = Math.Max(0, now - _now);
+        (_now, _searched, _shrunk) = (_now + passed, _searched + (Searching * passed), _shrunk + (Shrinking * passed));
+    }
+
+    public bool Allows(bool mayBeDuplicate) =>
+        _shrunk <= (mayBeDuplicate ? ShareForDuplicates : ShareForNew) * (_searched + _shrunk) || (_now > LastPhase && !mayBeDuplicate);
+}

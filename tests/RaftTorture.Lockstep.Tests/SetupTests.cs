@@ -1,0 +1,125 @@
+using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Lockstep.Tests.MemorySystem;
+
+namespace RaftTorture.Lockstep.Tests;
+
+/// <summary>A failed setup changes its approach, and neither retries nor shrinking can use up the time.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class SetupTests
+{
+    private static readonly Plan Three = new() { Seed = 1, Nodes = ["n1", "n2", "n3"], LivenessSeconds = 1 };
+
+    [Test]
+    public void A_rule_stops_when_each_order_of_followers_has_failed_twice_for_the_same_cause()
+    {
+        var stuck = FailSetups(new RuleTally(Rule.Find("first-read")!), attempt => $"n{attempt} did not win term {10 * attempt}");
+
+        Assert.That(stuck, Is.EqualTo([false, true, true, true]));
+    }
+
+    [Test]
+    public void Setups_that_fail_for_different_causes_get_more_attempts()
+    {
+        var stuck = FailSetups(new RuleTally(Rule.Find("first-read")!), attempt => $"cause {(char)('a' + attempt)}");
+
+        Assert.That(stuck, Has.Count.EqualTo(12).And.All.False);
+    }
+
+    [Test]
+    public void A_rule_that_has_used_its_share_of_the_time_still_tests_each_case_once()
+    {
+        var tally = new RuleTally(Rule.Find("durable-entry")!) { MaxSeconds = 10, Seconds = 11 };
+
+        Assert.That(FailSetups(tally, _ => "n2 did not win"), Has.Count.EqualTo(4));
+    }
+
+    [Test]
+    public void A_prerequisite_of_all_cases_is_found_missing_in_one_test()
+    {
+        var search = new RuleSearch(Three, [Rule.Find("own-vote")!]);
+
+        MemoryCluster.Sweep(search, _ => Plain, Plain.Measure() with { HasTerms = false });
+
+        Assert.That((search.Tallies[0].Trials, search.Tallies[0].Outcome!.State), Is.EqualTo((1, RuleState.Untestable)));
+    }
+
+    [Test]
+    public void An_activity_swaps_its_followers_after_each_failed_setup_and_then_gives_up()
+    {
+        var (search, swaps) = (new EpisodeSearch(Activity.Select(["catch-up/behind"]), seed: 1), new List<bool>());
+
+        while (swaps.Count < 10 && search.Next() is { Episodes: [var episode] } batch)
+        {
+            swaps.Add(Episode.Parse($"{episode}").Start.SwapsFollowers);
+            search.Add(batch, [new(episode, "n1 did not commit 8 writes") { IsSetupFailure = true }], failed: null, isCutShort: false);
+        }
+
+        Assert.That(swaps, Is.EqualTo([false, true, false, true]));
+    }
+
+    [Test]
+    public void The_swap_in_an_episode_makes_the_other_follower_lag()
+    {
+        var (usual, swapped) = (Run("catch-up/behind: power-cut at end"), Run("catch-up/behind swap=1: power-cut at end"));
+
+        Assert.That(swapped.Cluster.PowerCuts.Single(), Is.Not.EqualTo(usual.Cluster.PowerCuts.Single()));
+    }
+
+    [Test]
+    public void A_snapshot_gets_as_few_entries_as_it_needs_unless_a_stored_tail_assumes_more()
+    {
+        var (few, stored) = (Run("install-snapshot/deposed tail=19 entries=16"), Run("install-snapshot/deposed tail=19"));
+
+        Assert.That(few.Trial.Conductor.Profile.SnapshotEntries, Is.EqualTo(16));
+        Assert.That(stored.Trial.Conductor.Clients.Writes - few.Trial.Conductor.Clients.Writes, Is.GreaterThanOrEqualTo(60 - 16));
+    }
+
+    [Test]
+    public void A_leader_that_no_longer_gives_its_status_loses_its_role()
+    {
+        var system = Plain with { StepsDown = true };
+        var c = new Conductor(new MemoryCluster(system with { HasNoStatusWithoutLeader = true }, 3, seed: 1), Three, system.Measure());
+        var leader = c.Stabilize();
+
+        c.Elapse([leader], elections: 10);
+
+        Assert.That(leader.Leads, Is.False);
+    }
+
+    [TestCase(9, 1, 0.5, true, true)]
+    [TestCase(2, 1, 0.5, true, false)]
+    [TestCase(1, 2, 0.5, false, false)]
+    [TestCase(1, 2, 0.9, true, false)]
+    public void Shrinking_waits_once_it_has_had_its_share(int searching, int shrinking, double now, bool allowsNew, bool allowsDuplicate)
+    {
+        var budget = new ShrinkBudget { Searching = searching, Shrinking = shrinking };
+
+        budget.AdvanceTo(now);
+
+        Assert.That((budget.Allows(mayBeDuplicate: false), budget.Allows(mayBeDuplicate: true)), Is.EqualTo((allowsNew, allowsDuplicate)));
+    }
+
+    /// <returns>Whether the rule was stuck after each of its attempts.</returns>
+    private static List<bool> FailSetups(RuleTally tally, Func<int, string> why)
+    {
+        var stuck = new List<bool>();
+        while (tally.Next(elapsedShare: 0) is var (choice, _))
+        {
+            tally.Begin(choice);
+            tally.Add(choice, new(RuleState.NotTested, why(choice.Number)));
+            stuck.Add(tally.IsStuck);
+        }
+
+        return stuck;
+    }
+
+    private static (MemoryCluster Cluster, EpisodeTrial Trial) Run(string episode)
+    {
+        var system = Plain with { HasOperator = true };
+        var cluster = new MemoryCluster(system, 3, seed: 1);
+        var trial = new EpisodeTrial(Three with { Episodes = [episode] }, cluster, system.Measure());
+        Assert.That(cluster.Run(trial).Validity, Is.EqualTo(Checking.Checkers.Validity.Valid));
+        return (cluster, trial);
+    }
+}
