@@ -233,7 +233,23 @@ public class RulesTests : SweepFixture
     public async Task A_node_that_forwards_writes_gets_the_time_to_find_that_it_leads()
     {
         Need.Program("dqlite-demo");
-        using var run = Rules("--system", "dqlite", "--rule", "up-to-date");
+        var system = Path.Combine(Folder, "forwarding.yaml");
+        File.WriteAllText(system, """
+            command: [dqlite-demo, --api, "{ip}:{port.client}", --db, "{ip}:{port.peer}", --dir, "{data}", --verbose]
+            join: [--join, "{first.ip}:{port.peer}"]
+            start: in-order
+            directory: "{data}"
+            ports: {client: 8001, peer: 9001}
+            ready: {port: peer}
+            environment: {LIBRAFT_TRACE: "1"}
+            leader: {log-line: 'old_state:\d new_state:3', until: 'old_state:3 new_state'}
+            voters: 3
+            read:
+              request: GET /{key}
+              answers: [{matches: "^Error: .*no rows", then: absent}, {matches: "^Error", then: fail}, {status: 200, then: ok, value: body}]
+            write: {request: "PUT /{key}", body: "{value}", answers: [{status: 200, matches: "^done", then: ok}]}
+            """);
+        using var run = Rules("--system", system, "--rule", "up-to-date");
 
         var (exitCode, output, error) = await run.EndAsync();
 
