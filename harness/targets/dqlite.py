@@ -139,6 +139,16 @@ class Client:
         found = self.read(key)
         return "FAIL the value is as expected again" if found == expected else f"MISS {found}"
 
+    def answer(self, *words: str) -> str:
+        """Retries once on a new connection if the node has closed our database, which it does when it loses leadership."""
+        try:
+            return self.perform(*words)
+        except Refused as refusal:
+            if str(refusal) != "no database opened":
+                raise
+        self.connections.clear()
+        return self.perform(*words)
+
     def perform(self, verb: str, *words: str) -> str:
         if verb == "L":
             return self.status()
@@ -157,7 +167,7 @@ def main() -> None:
         return
     for line in sys.stdin:
         try:
-            result = client.perform(*line.split())
+            result = client.answer(*line.split())
         except (Refused, OSError) as failure:
             result = f"{'FAIL' if isinstance(failure, Refused) else 'INFO'} {failure}"
             client.connections.clear()
