@@ -45,6 +45,17 @@ internal sealed class SetupTests
     }
 
     [Test]
+    public void Without_snapshots_one_test_settles_both_snapshot_rules()
+    {
+        var search = new RuleSearch(Three, [.. Rule.All.Where(rule => rule.NeedsSnapshots)]);
+
+        MemoryCluster.Sweep(search, _ => Plain, Plain.Measure() with { SnapshotEntries = 0 });
+
+        Assert.That(search.Tallies.Select(tally => tally.Outcome!.State), Is.All.EqualTo(RuleState.Untestable));
+        Assert.That(search.Tallies.Select(tally => tally.Trials), Is.EqualTo([1, 0]));
+    }
+
+    [Test]
     public void An_activity_swaps_its_followers_after_each_failed_setup_and_then_gives_up()
     {
         var (search, swaps) = (new EpisodeSearch(Activity.Select(["catch-up/behind"]), seed: 1), new List<bool>());

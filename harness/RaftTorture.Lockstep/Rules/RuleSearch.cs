@@ -274,6 +274,8 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         var crashes = trial?.Conductor.Processes.Crashes.WithoutImplied() ?? TriggerClass.None;
         if (tally.Trials == 0 && outcome.State == RuleState.Untestable && trial?.WhyUntestable() is not null)
             tally.Settle(outcome); // All of its cases need this prerequisite.
+        if (trial?.Conductor.Profile is { SnapshotEntries: 0 } profile)
+            SettleSnapshotRules(profile);
         if (choice.IsConfirmation)
             _repeated.Add(test);
         foreach (var (n, failure) in TrialFailure.AllIn(end.Verdict, episode: null).Index())
@@ -295,6 +297,13 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         else if (tally.Outcome?.State is RuleState.Held or RuleState.Untestable)
             _explaining.Remove(rule);
         return $"{outcome.State}, {(outcome.HasCrashed ? end.Verdict.Summary : outcome.Why)}";
+    }
+
+    /// <summary>Gives up the undecided snapshot rules, because a test has shown that the system takes no snapshots.</summary>
+    private void SettleSnapshotRules(SystemProfile profile)
+    {
+        foreach (var tally in Tallies.Where(each => each is { Rule.NeedsSnapshots: true, PassedVariants: 0 }))
+            tally.Settle(new(RuleState.Untestable, tally.Rule.WhyUntestable(profile)!));
     }
 
     private static bool SkipsCase(IEnumerable<TrialOutcome> checks) =>
