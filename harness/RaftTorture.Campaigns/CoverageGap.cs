@@ -36,6 +36,7 @@ public sealed record CoverageGap(string Title, string Gain, IReadOnlyList<string
             .. untested.Where(item => item.Blocker is not null).GroupBy(item => item.Blocker!).Concat(decisive).Select(Because),
             .. coverage.Skipped.Select(e => Major(e.Why, $"all of {e.Method.Word()}", [], $"{e.Method.Word()} was skipped: {e.Why}")),
             .. from each in blocked
+               where !each.Findings.SequenceEqual([each.Name]) // A rule that has failed under its own name is a finding, not a gap.
                group each.Name by string.Join(", ", each.Findings) into same
                let names = string.Join(", ", same)
                let claim = names == Method.Run.Word() ? "Real-time tests cannot pass" : $"{names} cannot be tested"
