@@ -78,7 +78,8 @@ public class FuzzTests : SweepFixture
         var (exitCode, output, error) = await run.EndAsync();
 
         Assert.That(exitCode, Is.Zero, output + error);
-        Assert.That(output, Does.Contain("receives 9 writes").And.Contain("is stalled in fsync").And.Contain("Their connections stay open"));
+        Assert.That(output, Does.Contain("receives 9 writes").And.Contain("is stalled in fsync")
+            .And.Contain("Their connections stay open"));
     }
 
     [Test]
