@@ -54,8 +54,10 @@ internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
         var exits = all.FindAll(failure => failure.ExitCode is not null);
         return exits.Concat(all.Except(exits).Where(logged => !exits.Exists(exit => IsPartOf(exit, logged)))).DistinctBy(LoggedError.IdOf);
 
-        static bool IsPartOf(NodeFailure exit, NodeFailure logged) =>
-            (logged.Node == exit.Node || logged.Error == exit.Error) && logged.TimeNs >= exit.TimeNs - lastWordsNs;
+        // A node survives a data race, so an expected crash at about the same time must not hide it.
+        static bool IsPartOf(NodeFailure exit, NodeFailure logged) => logged.Log is [var line] && MemoryErrors.BeginsSanitizerReport(line)
+            ? (logged.Error, logged.Place) == (exit.Error, exit.Place)
+            : (logged.Node == exit.Node || logged.Error == exit.Error) && logged.TimeNs >= exit.TimeNs - lastWordsNs;
     }
 
     /// <summary>Names a failure other than a crash after its checker and its violation, as in <c>stale-read</c>.</summary>

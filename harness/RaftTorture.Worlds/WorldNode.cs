@@ -141,10 +141,11 @@ internal sealed class WorldNode : IWorldNode, IDisposable
 
     /// <summary>
     /// Whether a process ended unexpectedly: it had been ready or crashed, and the harness did not end it. A process may end by itself just before a kill; the
-    /// exit code shows that. After a fault that may end a correct node, such as a failing disk, any end is expected.
+    /// exit code shows that. After a fault that may end a correct node, such as a failing disk, only SIGSEGV is unexpected.
     /// </summary>
-    public bool IsSurprise(IWorldProcess process, int code) =>
-        (process.HasServed || NodeExit.IsCrash(code)) && (!process.IsEndExpected || (ReferenceEquals(process, Killed) && code != process.KilledCode));
+    public bool IsSurprise(IWorldProcess process, int code) => code == MemoryErrors.SegfaultCode
+        || ((process.HasServed || NodeExit.IsCrash(code))
+            && (!process.IsEndExpected || (ReferenceEquals(process, Killed) && code != process.KilledCode)));
 
     /// <summary>Kills the current process, paused or not, and waits for its end. If that takes too long, the world must end it.</summary>
     public async Task EndAsync()

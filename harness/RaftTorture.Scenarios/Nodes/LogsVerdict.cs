@@ -17,7 +17,8 @@ public static partial class LogsVerdict
     /// <summary>A node that lives on may log a further failure. What follows a match within this time belongs to the same report.</summary>
     private const long ReportGapNs = 2_000_000_000;
 
-    private const int MaxReportsOfNode = 20;
+    /// <summary>Limits the work for a log that is full of failures. A known race is reported again after every restart.</summary>
+    private const int MaxReportsOfNode = 2_000;
 
     /// <param name="lines">Of one node after the other. After a failure they are read again, for its stack.</param>
     /// <returns>Null if there is no pattern, or if there are only the default ones and no node logged anything.</returns>
@@ -45,7 +46,7 @@ public static partial class LogsVerdict
         var (count, matches, excused, lostConnections) = (0L, 0L, 0L, 0L);
         LogLine? firstLostConnection = null;
         var reports = new List<LogLine>();
-        var ofNode = new Dictionary<string, (int Reports, long LastMatchNs)>();
+        var ofNode = new Dictionary<string, (int Reports, long? LastMatchNs)>();
         foreach (var read in JoinRustPanics(lines))
         {
             count++;
@@ -53,10 +54,13 @@ public static partial class LogsVerdict
             var report = checks.DefaultPatterns && erlang.Add(read) is { } crash && !isOwnMatch ? crash : (LogLine?)null;
             var line = report ?? read;
             var start = line.Text.AsSpan(0, Math.Min(line.Text.Length, MaxSearched));
-            var isMatch = isOwnMatch || report is not null || (checks.DefaultPatterns && Failure().IsMatch(start));
+            var isOwnReport = MemoryErrors.BeginsSanitizerReport(line.Text);
+            var isInexcusable = line.IsExcused && MemoryErrors.IsReportedIn(line.Text);
+            var isMatch = isOwnMatch || report is not null
+                || (checks.DefaultPatterns && (isOwnReport || isInexcusable || Failure().IsMatch(start)));
             if (!isMatch || ignore.Exists(pattern => pattern.IsMatch(line.Text)))
                 continue;
-            if (line.IsExcused)
+            if (line.IsExcused && !isInexcusable)
             {
                 excused++;
                 continue;
@@ -71,8 +75,8 @@ public static partial class LogsVerdict
 
             matches++;
             var (earlier, lastNs) = ofNode.GetValueOrDefault(line.Node);
-            var isNew = earlier == 0 || (earlier < MaxReportsOfNode && line.TimeNs - lastNs > ReportGapNs);
-            ofNode[line.Node] = (earlier + (isNew ? 1 : 0), line.TimeNs);
+            var isNew = earlier < MaxReportsOfNode && (isOwnReport || lastNs is null || line.TimeNs - lastNs > ReportGapNs);
+            ofNode[line.Node] = (earlier + (isNew ? 1 : 0), isOwnReport ? lastNs : line.TimeNs);
             if (isNew)
                 reports.Add(line);
         }
@@ -97,8 +101,9 @@ public static partial class LogsVerdict
     private static Verdict Invalid(IReadOnlyList<LogLine> reports, long matches, IEnumerable<LogLine> lines)
     {
         var first = reports[0];
-        var nearby = lines.Where(line => reports.Any(match => IsNear(line, match))).ToList();
-        var failures = reports.Select(match => ToFailure(match, nearby.FindAll(line => IsNear(line, match)))).ToList();
+        var wanted = reports.SelectMany(BlocksAround).ToHashSet();
+        var blocks = lines.Where(line => wanted.Contains(BlockOf(line))).ToLookup(BlockOf);
+        var failures = reports.Select(match => ToFailure(match, [.. BlocksAround(match).SelectMany(block => blocks[block])])).ToList();
         var more = matches > 1 ? $" (the first of {Lines(matches)})" : "";
         return new Verdict(Name, Validity.Invalid, $"{first.Node} logged a failure{more} at {Place(first)}")
         {
@@ -108,8 +113,11 @@ public static partial class LogsVerdict
         };
     }
 
-    private static bool IsNear(LogLine line, LogLine match) =>
-        line.Node == match.Node && Math.Abs(line.Number - match.Number) <= CrashReport.MaxLines;
+    /// <summary>Divides a log into blocks of lines, so that a report lies within the block of its match and the two beside it.</summary>
+    private static (string Node, int Number) BlockOf(LogLine line) => (line.Node, line.Number / CrashReport.MaxLines);
+
+    private static IEnumerable<(string Node, int Number)> BlocksAround(LogLine match) =>
+        Enumerable.Range(BlockOf(match).Number - 1, 3).Select(number => (match.Node, number));
 
     private static NodeFailure ToFailure(LogLine match, List<LogLine> nearby)
     {
@@ -150,11 +158,10 @@ public static partial class LogsVerdict
 
     /// <summary>Only what runtimes and tools print. Correct systems log "error", "fatal" and plain stack traces too.</summary>
     [GeneratedRegex(
-        @"^(panic|fatal error): |http2?: panic serving |^WARNING: DATA RACE" // Go
+        @"^(panic|fatal error): |http2?: panic serving " // Go
         + @"|^thread '.* panicked at " // Rust
         + @"|: Assertion [`'].*' failed|^Assertion failed: |^terminate called |\*\*\* stack smashing detected" // C and C++
         + @"|^F\d{4}.*\] Check failed: " // glog
-        + @"|(ERROR|WARNING): \w+Sanitizer: |:\d+:\d+: runtime error: " // sanitizers
         + @"|java\.lang\.AssertionError|^# A fatal error has been detected by the Java Runtime" // Java
         + @"|^Exception in thread "".*"" java\.lang\.(NullPointerException|\w*IndexOutOfBoundsException|StackOverflowError)"
         + @"|^Unhandled exception\. |^Process terminated\.|^Stack overflow\." // .NET

@@ -60,6 +60,30 @@ public sealed class LogsVerdictTests
             LogsVerdict.Check(new(), [new("n1", 1, 0, "panic: no space left on device", IsExcused: true)]),
             Has.Property("Validity").EqualTo(Validity.Valid).And.Property("Summary").Contains("apart from 1 line"));
 
+    [TestCase(Race, Validity.Invalid)]
+    [TestCase("==17==ERROR: AddressSanitizer: heap-use-after-free on address 0x602", Validity.Invalid)]
+    [TestCase("log.c:41:7: runtime error: load of null pointer", Validity.Invalid)]
+    [TestCase("panic: runtime error: invalid memory address or nil pointer dereference", Validity.Invalid)]
+    [TestCase("free(): double free detected in tcache 2", Validity.Invalid)]
+    [TestCase("#  SIGSEGV (0xb) at pc=0x00007f, pid=17, tid=18", Validity.Invalid)]
+    [TestCase("#  SIGBUS (0x7) at pc=0x00007f, pid=17, tid=18", Validity.Valid)]
+    [TestCase("==17==ERROR: AddressSanitizer: BUS on unknown address", Validity.Valid)]
+    [TestCase("==17==ERROR: LeakSanitizer: detected memory leaks", Validity.Valid)]
+    public void A_fault_excuses_no_memory_error_and_no_race(string line, Validity expected) =>
+        Assert.That(LogsVerdict.Check(new(), [new("n1", 1, 0, line, IsExcused: true)])!.Validity, Is.EqualTo(expected));
+
+    [Test]
+    public void A_frequent_race_hides_neither_another_race_nor_an_assertion()
+    {
+        var races = Enumerable.Repeat("count", 200).Append("commit")
+            .Select(name => $"{Race}\nWrite at 0x00c0 by goroutine 8:\n  main.{name}()\n      node.go:40 +0x44\n");
+
+        var failures = Check(new(), $"{string.Concat(races)}AssertionError: two leaders")!.NodeFailures!;
+
+        Assert.That(
+            failures.Select(each => each.Place ?? each.Error), Is.EqualTo(["main.count", "main.commit", "AssertionError: two leaders"]));
+    }
+
     [Test]
     public void Users_add_patterns_ignore_lines_and_switch_the_defaults_off()
     {
