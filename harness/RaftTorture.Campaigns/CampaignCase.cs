@@ -25,6 +25,9 @@ public sealed record CampaignCase(int Number, string World, string System, strin
     /// <summary>The method of a validation; null in any other campaign. <see cref="World"/> applies only to real-time tests.</summary>
     public Method? Method { get; init; }
 
+    /// <summary>The name of the operation that a case of that method tests; otherwise null.</summary>
+    public string? Operation { get; init; }
+
     /// <summary>The time that the schedule of a validation gives the case when it starts; null before that.</summary>
     public int? TimeLimitSeconds { get; init; }
 

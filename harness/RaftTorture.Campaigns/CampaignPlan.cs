@@ -68,7 +68,7 @@ public sealed record CampaignPlan
     /// <summary>The methods of a <see cref="Validation"/>; null for any other campaign. A plan file cannot set them.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal IReadOnlyList<Method>? Methods { get; init; }
+    internal IReadOnlyList<Method>? Methods { get => field is null ? null : Defaults?.Methods ?? field; init; }
 
     /// <summary>Whether it is a <see cref="Retest"/>.</summary>
     [JsonInclude]
@@ -79,6 +79,15 @@ public sealed record CampaignPlan
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<RunLoad>? Loads { get => Defaults is { Methods: not null } begun ? begun.Loads : field; init; }
+
+    /// <summary>Why a validation cannot run some of the operation tests, by their names; null in any other campaign.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyDictionary<string, string>? SkippedOperations
+    {
+        get => Defaults is { Methods: not null } begun ? begun.SkippedOperations : field;
+        init;
+    }
 
     /// <summary>The findings and gaps that the target file of a validation expects; null for none.</summary>
     [JsonInclude]

@@ -20,6 +20,8 @@ public sealed record CoverageGap(string Title, string Gain, IReadOnlyList<string
     /// <summary>Whether a longer validation would close the gap.</summary>
     public bool NeedsTime { get; private init; }
 
+    public bool IsOfOperations { get; private init; }
+
     /// <summary>Groups what was not tested by its blocker or its missing prerequisite, and the rest by the reason.</summary>
     internal static IReadOnlyList<CoverageGap> Find(ValidationSummary validation)
     {
@@ -45,6 +47,9 @@ public sealed record CoverageGap(string Title, string Gain, IReadOnlyList<string
                 .Select(each => Major("A test was inconclusive", each.Why, [], $"A test was inconclusive: {each.Why}")),
             .. missing.Where(each => each.AlsoEnables is not null || byPrerequisite.Contains(each))
                 .Select(each => Advice(each.Advice, [.. byPrerequisite[each]], each.AlsoEnables)),
+            .. coverage.Operations.Where(item => item.Validity == Validity.Unknown && !(item.LackedTime && validation.Verdict.HasStopped))
+                .GroupBy(item => item.Why, item => new Item(item.Name, item.Why, ("operation", null), _ => false, item.LackedTime))
+                .Select(same => Because(same) with { IsOfOperations = true }),
             .. ForLackOfTime(validation, [.. byPrerequisite[null].Where(item => item.LackedTime)])
                 .Select(gap => gap with { NeedsTime = true }),
             .. validation.Plan.HasPoints || !coverage.MayTestMore || lacks.Contains(Prerequisite.PointsId) ? Array.Empty<CoverageGap>()

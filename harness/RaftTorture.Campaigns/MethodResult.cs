@@ -47,7 +47,7 @@ public sealed record MethodResult
     public int? Nodes { get; init; }
 }
 
-/// <summary>The result of a rule, an activity or a crash point in one case.</summary>
+/// <summary>The result of a rule, an activity, an operation or a crash point in one case.</summary>
 /// <param name="Why">The evidence, the failure, or why it was not tested.</param>
 public sealed record TestedItem(string Name, Validity Validity, string Why)
 {
@@ -55,6 +55,10 @@ public sealed record TestedItem(string Name, Validity Validity, string Why)
 
     /// <summary>Whether a prerequisite is missing, so that more time would not test it.</summary>
     public bool IsSkipped { get; init; }
+
+    /// <summary>Whether an operation test has ended with a warning.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasWarning { get; init; }
 
     /// <summary>Whether the time was up before it had all its attempts.</summary>
     public bool LackedTime { get; init; }

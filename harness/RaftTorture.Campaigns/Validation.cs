@@ -11,6 +11,9 @@ public enum Method
     Fuzz,
     Run,
     Points,
+
+    /// <summary>The tests of <c>run --operation</c>.</summary>
+    Operations,
 }
 
 /// <summary>The campaign of <c>validate</c>: its cases, which depend only on the plan.</summary>
@@ -59,7 +62,7 @@ public static class Validation
         {
             Method.Rules => Math.Min(Math.Clamp(budget - SecondsBesideRules, budget * 35 / 100, budget / 2), 600),
             Method.Fuzz => Math.Min(budget * 35 / 100, 900),
-            Method.Run => Math.Min(budget * 15 / 100, 60),
+            Method.Run or Method.Operations => Math.Min(budget * 15 / 100, 60),
             _ => budget / 5,
         };
     }
@@ -99,7 +102,10 @@ public static class Validation
                 Nemesis = load?.Nemesis,
                 Turn = round + each.Index,
             };
-        return known.Concat(rounds).Prepend(first with { Method = Method.Check })
+
+        // The operations run early, but are numbered last, so that the other cases have the same numbers in every version.
+        var operations = OperationTest.Names.Select((name, n) => first with { Method = Method.Operations, Operation = name, Turn = n });
+        return known.Concat(rounds).Concat(operations).Prepend(first with { Method = Method.Check })
             .Where(each => each.Method is { } method && plan.Methods!.Contains(method));
 
         (Method Method, int Offset)[] Round(int round) =>

@@ -20,6 +20,9 @@ internal sealed class ValidationCoverage(CampaignPlan plan, ILookup<Method, Case
 
     public IReadOnlyList<TestedItem> Activities => field ??= Merge(Method.Fuzz);
 
+    /// <summary>A row for each operation test of the shard, including those that had no turn.</summary>
+    public IReadOnlyList<TestedItem> Operations { get; init; } = [];
+
     public IReadOnlyList<TestedItem> CrashPoints => field ??= Merge(Method.Points);
 
     /// <summary>The situations of all real-time tests, each as often as it was listed.</summary>
@@ -49,7 +52,7 @@ internal sealed class ValidationCoverage(CampaignPlan plan, ILookup<Method, Case
 
     /// <summary>Each test that was inconclusive, and whether it still is.</summary>
     public IEnumerable<(string Why, bool IsOpen)> InconclusiveTests =>
-        from tests in ValidationLedger.MainMethods.Select(method => ledger[method])
+        from tests in ValidationLedger.MainMethods.Append(Method.Operations).Select(method => ledger[method])
         from entry in tests.Entries.Where(each => each.Outcome is TrialOutcome.Inconclusive).DistinctBy(each => (each.Subject, each.Trial))
         select (((TrialOutcome.Inconclusive)entry.Outcome).Why,
             tests.InconclusiveOf(entry.Subject).Any(open => open.Trial == entry.Trial));

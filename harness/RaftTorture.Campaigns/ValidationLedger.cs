@@ -31,6 +31,8 @@ internal sealed class ValidationLedger
     /// <summary>The entries of all main methods, for questions about the checks that they share.</summary>
     public Ledger Combined { get; }
 
+    public IEnumerable<TrialOutcome.Warned> Warnings => Combined.Warnings.Concat(this[Method.Operations].Warnings);
+
     public Ledger this[Method method] => _ledgers[method];
 
     private static IEnumerable<LedgerEntry> EntriesOf(CampaignCase each, CaseResult result, bool isLastAttempt)

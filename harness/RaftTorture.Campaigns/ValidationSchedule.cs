@@ -24,7 +24,7 @@ public interface ICaseSchedule
 /// The search begins together with the rules, and gets the cores that they leave. Real-time runs mostly wait, and follow the rules beside
 /// the search. Slow rules pause for the first run, and then continue. With room for only one case, all come in the order of their numbers,
 /// except that a run starts in the first half and undecided rules get the rest of the time. The check and the points run alone. So does
-/// the repeat of an inconclusive run, for which the sweep leaves time at the end.
+/// the repeat of an inconclusive run, for which the sweep leaves time at the end. The operation tests follow the check, one at a time.
 /// </remarks>
 public sealed class ValidationSchedule : ICaseSchedule
 {
@@ -63,12 +63,16 @@ public sealed class ValidationSchedule : ICaseSchedule
 
     private const double ShrinkShare = 0.2;
 
+    /// <summary>The share of the jobs' time after which no further operation test begins, if it would keep another case waiting.</summary>
+    private const double OperationsShare = 0.1;
+
     private readonly CampaignPlan _plan;
     private readonly Shard _shard;
     private readonly Func<TimeSpan> _clock;
     private readonly TimeSpan _before;
     private readonly List<CaseResult> _results;
     private readonly List<CampaignCase> _open;
+    private readonly List<CampaignCase> _operations;
     private readonly Queue<CampaignCase> _repeats = new();
     private readonly HashSet<int> _retried = [];
     private readonly HashSet<string> _replayed = [];
@@ -86,8 +90,13 @@ public sealed class ValidationSchedule : ICaseSchedule
         _before = TimeSpan.FromSeconds(_results.Max(result => result.Details?.SpentSeconds) ?? 0);
         _summary = Summarize();
         _open = [.. _summary.Cases.Where(each => each.Result is null or { Details.IsInterrupted: true }).Select(each => each.Case)];
+        _operations = _open.FindAll(each => each.Operation is { } name && plan.SkippedOperations?.ContainsKey(name) is not true);
+        _open.RemoveAll(IsOperation);
         _begun.UnionWith(Enum.GetValues<Method>().Where(method => Coverage.ResultsOf(method).Any(e => e.Details?.IsInterrupted != true)));
     }
+
+    /// <summary>Whether an operation test may run in addition to the limit of cases. It has a light load, and mostly waits.</summary>
+    public bool HasSlotForOperations { get; init; }
 
     /// <summary>The summary of the cases that have ended.</summary>
     public ValidationSummary SoFar => _summary;
@@ -125,7 +134,11 @@ public sealed class ValidationSchedule : ICaseSchedule
     {
         if (running.Count == 0 && _repeats.TryDequeue(out var repeat) && !MustEnd(repeat))
             return repeat;
-        while (Coverage.FailedCheck is null && !running.Any(RunsAlone) && Choose(running, limit) is { } next)
+        if (Coverage.FailedCheck is not null || running.Any(RunsAlone))
+            return null;
+        if (TakeOperation(running, limit) is { } operation)
+            return operation;
+        while (running.Count(each => !(HasSlotForOperations && IsOperation(each))) < limit && Choose(running, limit) is { } next)
         {
             _open.Remove(next);
             if (Fit(next, isSideBySide: limit > 1) is { } fitted)
@@ -142,18 +155,17 @@ public sealed class ValidationSchedule : ICaseSchedule
     {
         var details = result.Details ?? new();
         var isUnresolved = new Ledger(details.Ledger ?? []).Inconclusive.Any();
-        var mayRepeat = result.IsHarnessFailure || (isUnresolved && (each.Method == Method.Run || each.Known is not null));
+        var mayRepeat = result.IsHarnessFailure || (isUnresolved && IsOneTest(each));
         var isRetried = mayRepeat && !details.IsInterrupted && _retried.Add(each.Number);
         if (isRetried && result.IsHarnessFailure)
-            _open.Insert(0, each);
+            (IsOperation(each) ? _operations : _open).Insert(0, each);
         else if (isRetried)
             _repeats.Enqueue(each with { IsRepeat = true });
         if (each is { Method: Method.Run, Known: null, TimeLimitSeconds: { } limit })
             _runOverheadSeconds = Math.Clamp(result.Seconds - limit, OverheadSeconds, LongOverheadSeconds);
 
         // A run that was ended before its final reads has shown nothing, unless it is invalid or unresolved.
-        if (details.IsInterrupted && result.Validity != Validity.Invalid && !isUnresolved
-            && (each.Method == Method.Run || each.Known is not null))
+        if (details.IsInterrupted && result.Validity != Validity.Invalid && !isUnresolved && IsOneTest(each))
             return null;
 
         // The last line of a case has the words for all its attempts. The ledger reads every line.
@@ -175,6 +187,22 @@ public sealed class ValidationSchedule : ICaseSchedule
     private static bool RunsAlone(CampaignCase each) => each.Method is Method.Check or Method.Points || each.IsRepeat;
 
     private static bool IsSweep(CampaignCase each) => each.Method is Method.Rules or Method.Fuzz;
+
+    private static bool IsOperation(CampaignCase each) => each.Method == Method.Operations;
+
+    private static bool IsOneTest(CampaignCase each) => each.Method is Method.Run or Method.Operations || each.Known is not null;
+
+    private CampaignCase? TakeOperation(IReadOnlyCollection<CampaignCase> running, int limit)
+    {
+        var isSideBySide = WorldCatalog.Find(_plan.Worlds[0]).RunsSideBySide;
+        var delaysOthers = !(HasSlotForOperations && isSideBySide);
+        if (_operations is not [var next, ..] || MustEnd(next) || SecondsLeft <= 0 || _open.Exists(each => each.Method == Method.Check)
+            || running.Any(each => IsOperation(each) || !(isSideBySide || IsSweep(each)))
+            || (delaysOthers && Coverage.Results[Method.Operations].Sum(each => each.Seconds) > OperationsShare * limit * BudgetSeconds))
+            return null;
+        _operations.Remove(next);
+        return next with { TimeLimitSeconds = Validation.TimeLimitSeconds(_plan, Method.Operations) };
+    }
 
     /// <summary>Whether a sweep must end, so that there is time to shrink, or for the runs that the verdict waits for.</summary>
     private bool LeavesNoTime() => (KeepsTimeToShrink || _secondsForRuns > 0) && SecondsLeft < _secondsForRuns;

@@ -12,7 +12,10 @@ public sealed record ValidationSummary : CampaignSummary
         Ledger = new([.. journal.Results.Join(ended, line => line.Case, each => each.Case.Number, (line, each) => (each.Case, line))]);
         Replays = new(ended);
         Ids = new(Ledger, Known, Replays);
-        Coverage = new(plan, ended.Where(each => each.Case.Known is null).ToLookup(e => e.Case.Method!.Value, e => e.Result), Ledger);
+        Coverage = new(plan, ended.Where(each => each.Case.Known is null).ToLookup(e => e.Case.Method!.Value, e => e.Result), Ledger)
+        {
+            Operations = [.. Cases.Where(each => each.Case.Operation is not null).Select(each => ToItem(each.Case.Operation!, each.Result))],
+        };
         Verdict = new(plan, shard, Ledger, Coverage, Ids);
         var findings = FindingGroups.ById(Ledger, journal.Stories).Select(each => each with { Expected = Verdict.WhyExpected(each.Id) });
         Entries = [.. ReportEntries.Group(findings)];
@@ -77,6 +80,11 @@ public sealed record ValidationSummary : CampaignSummary
     /// <summary>Whether further replays of a known finding would change nothing.</summary>
     internal bool IsDecided(KnownFinding known) =>
         Ids.SeenAs(known.Signature) is not null || Replays.IsFixed(known) || ReplaysOf(known).Failed > 0;
+
+    private TestedItem ToItem(string operation, CaseResult? result) => result?.Details?.Items is [var item, ..] ? item
+        : result is not null ? new(operation, result.Validity, result.Sentence)
+        : Plan.SkippedOperations?.GetValueOrDefault(operation) is { } why ? new(operation, Validity.Unknown, why) { IsSkipped = true }
+        : new(operation, Validity.Unknown, "the time was up: increase --budget") { LackedTime = true };
 
     private string SummarizeMethods()
     {

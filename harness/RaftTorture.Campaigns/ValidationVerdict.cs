@@ -1,6 +1,7 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Campaigns.English;
 
@@ -10,7 +11,7 @@ namespace RaftTorture.Campaigns;
 internal sealed class ValidationVerdict(CampaignPlan plan, Shard shard, ValidationLedger ledger, ValidationCoverage coverage, FormerIds ids)
 {
     /// <summary>The methods that can leave the verdict unknown. Crash points cannot, because they only fill spare time.</summary>
-    private static readonly Method[] GapMethods = [Method.Check, .. ValidationLedger.MainMethods];
+    private static readonly Method[] GapMethods = [Method.Check, .. ValidationLedger.MainMethods, Method.Operations];
 
     /// <summary>The methods, rules, activities and checks that a target file can list under <c>gaps</c>.</summary>
     public static IEnumerable<string> GapNames =>
@@ -56,10 +57,14 @@ internal sealed class ValidationVerdict(CampaignPlan plan, Shard shard, Validati
     }
 
     /// <summary>Returns the reason that the target file gives for an id, or for its former id; null if it lists neither.</summary>
+    /// <remarks>A crash with the same message at the same place is the same bug, so its entry covers the operation tests too.</remarks>
     public string? WhyExpected(string id) =>
-        Expected.Findings.GetValueOrDefault(id) ?? Expected.Findings.FirstOrDefault(entry => ids.NewIdOf(entry.Key) == id).Value;
+        Expected.Findings.GetValueOrDefault(id) ?? Expected.Findings.FirstOrDefault(entry => ids.NewIdOf(entry.Key) == id).Value
+        ?? (OperationTest.WithoutPrefix(id) is var crash && crash != id && LoggedError.IsSpecificId(crash) ? WhyExpected(crash) : null);
 
-    public bool IsExpectedGap(Method method) => Expected.Gaps.ContainsKey(NameOf(method));
+    /// <summary>Whether the target file accepts an undecided method. The gap <c>run</c> covers all real-time tests.</summary>
+    public bool IsExpectedGap(Method method) =>
+        Expected.Gaps.ContainsKey(NameOf(method)) || (method == Method.Operations && IsExpectedGap(Method.Run));
 
     public bool IsExpectedGap(string subject) => Expected.Gaps.Keys.Any(gap => Covers(gap, subject));
 
@@ -85,8 +90,10 @@ internal sealed class ValidationVerdict(CampaignPlan plan, Shard shard, Validati
     private bool IsExcused(string gap) => IsExpectedGap(gap) || ledger.Combined.HasCompleted(gap);
 
     /// <summary>Whether a method would be valid if all its findings were expected.</summary>
-    private bool IsDecided(Method method, Func<string, bool> isExcused) => Validity.Valid == ledger[method].Decide(
-        new VerdictPolicy { IsExpectedFinding = _ => true, IsExpectedGap = isExcused, NeedsResult = NeedsResult(method) });
+    private bool IsDecided(Method method, Func<string, bool> isExcused) => method == Method.Operations
+        ? !ledger[method].Inconclusive.Any() // An operation that could not be tested is only listed.
+        : Validity.Valid == ledger[method].Decide(
+            new VerdictPolicy { IsExpectedFinding = _ => true, IsExpectedGap = isExcused, NeedsResult = NeedsResult(method) });
 
     /// <summary>A method whose prerequisites are missing need not pass, unless that leaves all of lockstep untested.</summary>
     private bool NeedsResult(Method method)

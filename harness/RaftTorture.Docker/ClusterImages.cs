@@ -51,6 +51,7 @@ internal sealed record ClusterImages(string Image, NodeProgram? Other, SystemFac
     /// <exception cref="DockerApiException">The engine refuses.</exception>
     public static async Task<ClusterImages> FindAsync(ContainerEngine engine, Plan plan, SystemFactory kind, CancellationToken cancellation)
     {
+        var other = kind.Other is null ? null : new NodeProgram((await FindAsync(engine, plan, kind.Other, cancellation)).Image, []);
         return await kind.AskAsync(plan, async system =>
         {
             var settings = system.Image.Settings;
@@ -72,11 +73,11 @@ internal sealed record ClusterImages(string Image, NodeProgram? Other, SystemFac
                 await ExistingAsync(engine, named, cancellation);
                 data ??=
                     NamesData(system.LaunchOf(place, [place])) ? DataLayout.Default : await OnlyVolumeAsync(engine, named, cancellation);
-                return new ClusterImages(named, null, kind, []) { Settings = settings, Data = data };
+                return new ClusterImages(named, other, kind, []) { Settings = settings, Data = data };
             }
 
             var image = await InstalledSystem.EnsureAsync(new ImageBuilder(engine), system, system.LaunchOf(place, [place]).Program[0], cancellation);
-            return new ClusterImages(image.Name, null, kind, [$"built the node image from the {system.Name} that is installed here"]);
+            return new ClusterImages(image.Name, other, kind, [$"built the node image from the {system.Name} that is installed here"]);
         });
     }
 

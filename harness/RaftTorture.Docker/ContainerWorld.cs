@@ -192,8 +192,12 @@ internal abstract class ContainerWorld(ContainerEngine engine, IKernel kernel, R
     protected async Task<IWorldProcess> FollowAsync(
         NodeEndpoint node, string container, NodeLog log, MultiplexedStream? output, CancellationToken cancellation)
     {
-        var state = (await engine.Api.Containers.InspectContainerAsync(container, cancellation)).State!;
-        var process = new ContainerProcess(engine, container, state.Pid, log, output, _forgotten.Token) { Data = options.Data };
+        var inspected = await engine.Api.Containers.InspectContainerAsync(container, cancellation);
+        var process = new ContainerProcess(engine, container, inspected.State!.Pid, log, output, _forgotten.Token)
+        {
+            Data = options.Data,
+            ImageId = inspected.Image,
+        };
         _processes[node.Node] = process;
         await kernel.AskAsync(new RegisterProcessIdentity(process.Pid), cancellation);
 

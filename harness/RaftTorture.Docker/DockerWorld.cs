@@ -57,7 +57,8 @@ internal sealed class DockerWorld : ContainerWorld
     public override async Task<IWorldProcess> LaunchAsync(
         NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation)
     {
-        var (image, program) = isOtherVersion ? _options.Other ?? throw NoOther() : new NodeProgram(_options.Image, launch.Program);
+        var (image, program) = isOtherVersion ? _options.Other ?? throw NoOther()
+            : new NodeProgram(launch.IsOfSecondVersion ? _options.Other!.Image : _options.Image, launch.Program);
         string?[] command = [image, .. program, .. launch.Arguments, launch.Directory, .. launch.Environment.Select(each => $"{each}")];
         try
         {

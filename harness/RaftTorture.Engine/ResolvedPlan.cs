@@ -106,6 +106,8 @@ public sealed record ResolvedPlan(Plan Plan, SystemFactory? System)
     {
         if (system is { NeedsImages: true })
             return WorldCatalog.Docker;
+        if (origin != PlanOrigin.Code && plan.Operation is not null)
+            return WorldCatalog.Netns;
         if (origin == PlanOrigin.Code || system is null)
             return WorldCatalog.Local;
         var usual = plan with { World = Plan.UsualWorld(plan.System) };

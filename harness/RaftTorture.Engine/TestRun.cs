@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using DotNet.Testcontainers.Builders;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Artifacts;
+using RaftTorture.Engine.Methods;
 using RaftTorture.Engine.Verdicts;
 using RaftTorture.Reporting.Incidents;
 using RaftTorture.Reporting.Summaries;
@@ -230,6 +231,8 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         var resolved = ResolvedPlan.Resolve(Plan, PlanOrigin.Code, System);
         var (plan, system) = resolved;
         PlanValidation.Demand(plan);
+        if (OperationPrerequisites.WhyMissing(plan, system) is { } missing)
+            throw new PlanException($"{plan.Operation} cannot be tested, because {missing}");
         Programs.DemandFor(plan);
         foreach (var warning in resolved.Notes.AddRange(system?.Warnings ?? []))
             Warn(warning);

@@ -43,7 +43,9 @@ public static class WorldSelector
             throw new PlanException($"{system.Name} cannot run in the maelstrom world");
         if (system?.Other is not null && !world.RunsTwoVersions)
             throw new PlanException(
-                $"two versions of {SystemName.Parse(plan.System).Name} need --world netns: the {plan.World} world runs one");
+                $"two versions of {SystemName.Parse(plan.System).Name} need --world netns or docker: the {plan.World} world runs one");
+        if (system is { Other: not null, ComposeNodes: not null })
+            throw new PlanException($"a Compose file starts one version of {system.Name}: for two, name an 'image' in the target file");
         if (system?.ComposeNodes is not null && world is { HasContainers: false, IsStepped: false })
             throw new PlanException($"{system.Name} is started by a Compose file, which needs --world docker");
         if (system?.ComposeNodes is { } services && !plan.Nodes.SequenceEqual(services))

@@ -4,11 +4,13 @@ using RaftTorture.Checking.Checkers.Logs;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Execution;
+using RaftTorture.Running.Files;
 using RaftTorture.Running.Recording;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Generators;
 using RaftTorture.Scenarios.Nodes;
+using RaftTorture.Scenarios.Operations;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Schedules;
 using RaftTorture.Scenarios.Workloads;
@@ -75,6 +77,7 @@ internal sealed class Runner : IDisposable
         {
             IsFinding = exit => watch is not null && !exit.IsFromOutside && MustStart(exit.Node),
             GiveUp = _giveUp.Token,
+            StopTimeout = TimeSpan.FromSeconds((journal.Directory.ReadChecks() ?? new()).Operations.StopTimeoutSeconds),
         };
         _catchUpCheck = new CatchUpCheck(cluster, () => NodeTargets.Members(plan.Nodes, _nemesis.View));
 
@@ -93,15 +96,17 @@ internal sealed class Runner : IDisposable
     public static async Task<RunEvidence> RunAsync(
         Plan plan, ICluster cluster, Workload workload, IGeneratedSchedule schedule, RunJournal journal, CancellationToken interrupt)
     {
-        await using var watch = ViolationWatch.Of(plan, workload);
+        await using var watch = OperationTest.Find(plan.Operation) is { OnlyWarns: true } ? null : ViolationWatch.Of(plan, workload);
         await using var recorder = new HistoryRecorder(journal.Directory.History, journal.Clock, watch is null ? null : watch.Recorded);
-        using var runner = new Runner(plan, cluster, recorder, journal, watch, new(() => schedule.Start(workload, TraitsOf(cluster))));
+        using var runner = new Runner(
+            plan, cluster, recorder, journal, watch, new(() => schedule.Start(workload, TraitsOf(plan, cluster, journal.Directory))));
         await using var grace = interrupt.Register(() => runner._giveUp.CancelAfter(RestartGrace));
         var liveness = await runner.PlayAsync(workload, interrupt);
         journal.Retract(runner._stopped.Contradictions);
         Verdict?[] witnessed = await cluster.WhyLostAsync() is { } lost ? runner.WithoutHost(lost) :
         [
             ProcessesVerdict.Of(runner.Exits(), journal.Clock.StartNs),
+            runner._schedule.Value.ScriptResult(),
             runner.Progress(isComplete: liveness is not null),
             liveness ?? runner._stall,
             runner._replicas?.Verdict is { } replicas && (liveness is not null || replicas.Validity == Validity.Invalid) ? replicas : null,
@@ -123,11 +128,16 @@ internal sealed class Runner : IDisposable
         _giveUp.Dispose();
     }
 
-    private static ClusterTraits TraitsOf(ICluster cluster) => new(cluster.TellsStatus || cluster.InfersLeader, cluster.Voters)
-    {
-        CanPause = cluster.WhyUnsupported(FaultKind.Pause) is null,
-        IsLeaderInferred = cluster.InfersLeader,
-    };
+    private bool SkipsFinalChecks => OperationVerdict.SkipsFinalChecks(_plan, _schedule.Value.ScriptResult());
+
+    private static ClusterTraits TraitsOf(Plan plan, ICluster cluster, RunDirectory directory) =>
+        new(cluster.TellsStatus || cluster.InfersLeader, cluster.Voters)
+        {
+            CanPause = cluster.WhyUnsupported(FaultKind.Pause) is null,
+            IsLeaderInferred = cluster.InfersLeader,
+            MissingKinds = OperationTest.Find(plan.Operation)?.OptionalKinds.RemoveAll(kind => cluster.WhyUnsupported(kind) is null) ?? [],
+            Witnesses = directory.ReadChecks()?.Witnesses ?? [],
+        };
 
     /// <summary>
     /// Runs load and faults, heals the faults, and reads every key back. An interrupt ends the current phase and skips the others, except the heal. A
@@ -166,7 +176,7 @@ internal sealed class Runner : IDisposable
 
         if (_watch?.Finding is { } finding)
             _journal.Notice($"stopped at the first violation: {finding.Summary}");
-        return cut.IsCancellationRequested ? null : Liveness();
+        return cut.IsCancellationRequested || SkipsFinalChecks ? null : Liveness();
     }
 
     /// <summary>What makes the run invalid already, apart from its history; null if nothing does. Called from another thread.</summary>
@@ -277,6 +287,8 @@ internal sealed class Runner : IDisposable
         }
 
         _journal.Enter(Phase.Heal);
+        if (SkipsFinalChecks)
+            return;
         await _nemesis.HealAllAsync();
         if (!cut.IsCancellationRequested && _plan.RateHz > 0)
         {
@@ -307,7 +319,7 @@ internal sealed class Runner : IDisposable
 
     private async Task FinalReadsAsync(Interpreter interpreter, Workload workload, CancellationToken interrupt)
     {
-        if (interrupt.IsCancellationRequested)
+        if (interrupt.IsCancellationRequested || SkipsFinalChecks)
             return;
         _journal.Enter(Phase.FinalReads);
         await DelayAsync(workload.SettleSeconds, interrupt);

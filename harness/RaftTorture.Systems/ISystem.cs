@@ -40,6 +40,9 @@ public interface ISystem
     /// <summary>Whether its clients make unary gRPC calls, so that a request ends with its HTTP/2 stream.</summary>
     internal bool MakesGrpcCalls => false;
 
+    /// <summary>Whether members know each other by host name, so that a node may change its address.</summary>
+    internal bool UsesHostNames => false;
+
     /// <inheritdoc cref="ICluster.ReportsFollowerTerms"/>
     internal bool ReportsFollowerTerms => true;
 

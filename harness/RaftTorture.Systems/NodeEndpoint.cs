@@ -5,10 +5,15 @@ namespace RaftTorture.Systems;
 
 /// <summary>The address and data directory of a node.</summary>
 /// <param name="Node">The name of the node.</param>
-/// <param name="Address">Its own address in the cluster's network, the same after every restart. Peers and faults use it.</param>
+/// <param name="Address">Its own address in the cluster's network. Peers and faults use it.</param>
 /// <param name="DataDirectory">Its data directory, as seen by the node.</param>
 public sealed record NodeEndpoint(string Node, IPAddress Address, string DataDirectory)
 {
+    private IPAddress _address = Address;
+
+    /// <summary>Its own address in the cluster's network. Only the operation test <c>new-address</c> changes it.</summary>
+    public IPAddress Address { get => _address; init => _address = value; }
+
     /// <summary>How the harness and its clients reach the node if its own address is not reachable for them; otherwise null.</summary>
     public PublishedPorts? Published { get; init; }
 
@@ -33,6 +38,9 @@ public sealed record NodeEndpoint(string Node, IPAddress Address, string DataDir
     /// <summary>The address at which this node reaches the peer port of another one, <c>host:port</c>: its proxy, or the other node itself.</summary>
     public string PeerAddressOf(NodeEndpoint peer, int peerPort) =>
         Shared?.Proxies.GetValueOrDefault(peer.Node) ?? $"{peer.Address}:{peer.ListenPortOf(peerPort)}";
+
+    /// <summary>Changes the address in place, because clients, probes and injectors all hold this object.</summary>
+    internal void MoveTo(IPAddress address) => _address = address;
 }
 
 /// <summary>A node that shares its address with its peers.</summary>

@@ -22,6 +22,9 @@ public sealed record NodeLaunch(ImmutableArray<string> Program, ImmutableArray<s
     /// <summary>A directory of the harness's machine that the node must see at the same path; null if it needs none.</summary>
     internal string? SharedDirectory { get; init; }
 
+    /// <summary>Whether it is the command of the system's second version, which has an image of its own.</summary>
+    internal bool IsOfSecondVersion { get; init; }
+
     /// <summary>A copy with additional environment variables. They replace those of the same name.</summary>
     public NodeLaunch With(IEnumerable<KeyValuePair<string, string>> environment) => this with { Environment = Environment.SetItems(environment) };
 }

@@ -2,6 +2,7 @@ using RaftTorture.Linux;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 using RaftTorture.Worlds.Faults;
 using RaftTorture.Worlds.Network;
@@ -39,7 +40,11 @@ internal sealed record InjectorContext(IWorld World, ISystem System, IReadOnlyDi
     /// <summary>The latency of every link between nodes.</summary>
     public LinkLatency Latency { get; init; }
 
+    public OperationSettings Operations { get; init; } = new();
+
     public IKernel Kernel => World.Kernel;
+
+    public ShutdownInjector Shutdowns => new(Kernel, Operations);
 
     /// <summary>The links between nodes. All injectors share one instance, because partitions and packet faults affect each other's probes.</summary>
     public KernelNetwork Network => field ??= new KernelNetwork(World.Kernel, Nodes, System.PeerPort, unchecked((long)SeededRandom.Fork("packets").Bits()), Latency);

@@ -64,6 +64,13 @@ internal interface IWorld : IAsyncDisposable
     /// <inheritdoc cref="ICluster.WhyLostAsync"/>
     Task<string?> WhyLostAsync() => Task.FromResult<string?>(null);
 
+    /// <summary>Gives a stopped node a new address. Its name does not resolve until its next start.</summary>
+    Task<FaultEffect> ChangeAddressAsync(NodeEndpoint node, CancellationToken cancellation) =>
+        Task.FromResult(new FaultEffect(false, "only the netns world can change an address"));
+
+    /// <inheritdoc cref="ICluster.AddressChanges"/>
+    int AddressChanges => 0;
+
     /// <summary>The disk of a node.</summary>
     INodeDisk DiskOf(NodeEndpoint node);
 
@@ -84,6 +91,9 @@ internal interface IWorldProcess : INodeProcess
 
     /// <summary>Whether the kernel killed it because it was out of memory. Known once it has ended; null if only its control group can tell.</summary>
     bool? RanOutOfMemory => null;
+
+    /// <summary>The id of its container's image; null if it has none.</summary>
+    string? ImageId => null;
 
     /// <summary>Whether the node sees itself under the same process id. It does not in a container.</summary>
     bool IsPidItsOwn => true;

@@ -33,6 +33,7 @@ public sealed record PreparedWorld(string Node, Func<FaultKind, string?> WhyUnsu
                 DiskSizeMib = factory.DiskSizeMib,
                 OtherVersion = factory.Other?.Make(context),
                 Faults = factory.Faults,
+                Operations = factory.Checks(plan).Operations,
                 IsForExperiments = factory.IsForExperiments,
             };
             return new WorldCluster(plan.Nodes, system, createWorld(system, runDirectory, runId), options);

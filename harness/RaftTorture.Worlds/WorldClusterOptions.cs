@@ -22,6 +22,8 @@ internal sealed record WorldClusterOptions
             VerifiesPause = NemesisCatalog.Kinds(plan).Contains(FaultKind.Pause),
             StartStrike = PlannedStrikes.AtStart(plan),
             Latency = LinkLatency.Of(plan),
+            IsOperationTest = plan.Operation is not null,
+            ServiceTimeout = plan.Operation == OperationTest.SingleNode.Name ? TimeSpan.FromSeconds(plan.LivenessSeconds + 5) : null,
         };
 
     /// <summary>Each node gets <c>nodes/ID/node.log</c> here.</summary>
@@ -49,6 +51,14 @@ internal sealed record WorldClusterOptions
 
     /// <summary>The system in another version, which every second node runs at first; null if the world knows the other version, or if there is none.</summary>
     public ISystem? OtherVersion { get; init; }
+
+    /// <summary>Whether all nodes start on the first version, and no node is killed as a test before the load.</summary>
+    public bool IsOperationTest { get; init; }
+
+    /// <summary>Limits the waits for the set-up and the first leader, for a system that may be unable to run alone; or null.</summary>
+    public TimeSpan? ServiceTimeout { get; init; }
+
+    public OperationSettings Operations { get; init; } = new();
 
     /// <summary>What strikes the nodes while they start for the first time; null for nothing.</summary>
     public Fault.StrikePoint? StartStrike { get; init; }

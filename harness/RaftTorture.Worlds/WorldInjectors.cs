@@ -33,7 +33,8 @@ internal static class WorldInjectors
         new(FaultKind.Kill, Always(Signals), CommonInjectors.Kill),
         new(FaultKind.Power, OfMachine(PowerInjector.ProbeAsync), context => new PowerInjector(context.Kernel, context.Nodes, context.World.DiskOf, context.Starter)),
         new(FaultKind.Point, OfMachine(SystemCallPointInjector.ProbeAsync), context => new SystemCallPointInjector(context)),
-        new(FaultKind.Restart, OfMachine(RestartInjector.ProbeAsync), context => new RestartInjector(context.Kernel, context.Nodes, context.Starter)),
+        new(FaultKind.Restart, OfMachine(RestartInjector.ProbeAsync),
+            context => new RestartInjector(context.Kernel, context.Nodes, context.Starter, context.Shutdowns)),
         new(FaultKind.Corruption, IfDamageable, context => new CorruptionInjector(
             context.Kernel, context.Nodes, context.World.DiskOf, context.Starter, context.Replacement)
         {

@@ -12,6 +12,8 @@ namespace RaftTorture.Worlds;
 /// <summary>A node with its endpoint, its log, the way it was last started, and its current process. The object stays the same across restarts.</summary>
 internal sealed class WorldNode : IWorldNode, IDisposable
 {
+    private const int BrokenPipeCode = 128 + 13;
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(5);
@@ -29,7 +31,8 @@ internal sealed class WorldNode : IWorldNode, IDisposable
         Log = new NodeLog(Path.Combine(logDirectory, "node.log"))
         {
             Echo = line => Logged?.Invoke(Id, line),
-            IsExcused = () => How.IsDamaged || Process is { IsAlive: true, IsEndExpected: true },
+            IsExcused = line => How.IsDamaged
+                || (Process is { IsAlive: true, IsEndExpected: true } && !(Process == Stopped.Process && LogsVerdict.IsPanic(line))),
         };
     }
 
@@ -67,6 +70,9 @@ internal sealed class WorldNode : IWorldNode, IDisposable
 
     /// <summary>The process to which the harness sent SIGKILL. It may end only by that signal.</summary>
     private IWorldProcess? Killed { get; set; }
+
+    /// <summary>The healthy process that the harness has asked to shut down. It may exit and log errors, but it must not crash.</summary>
+    private (IWorldProcess? Process, Signal Signal) Stopped { get; set; }
 
     public Task<bool> IsHealthyAsync(CancellationToken cancellation) => _system.IsReadyAsync(Endpoint, cancellation);
 
@@ -115,7 +121,9 @@ internal sealed class WorldNode : IWorldNode, IDisposable
             return;
         if (signal == Signal.Kill && !process.IsEndExpected)
             Killed = process;
-        process.IsEndExpected |= signal is Signal.Kill or Signal.Terminate;
+        if (signal.IsGraceful && !process.IsEndExpected)
+            Stopped = (process, signal);
+        process.IsEndExpected |= signal == Signal.Kill || signal.IsGraceful;
         process.IsPaused = signal == Signal.Stop;
         await _kernel.AskAsync(new SendSignal(process.Pid, signal), cancellation);
     }
@@ -143,7 +151,7 @@ internal sealed class WorldNode : IWorldNode, IDisposable
     /// Whether a process ended unexpectedly: it had been ready or crashed, and the harness did not end it. A process may end by itself just before a kill; the
     /// exit code shows that. After a fault that may end a correct node, such as a failing disk, only SIGSEGV is unexpected.
     /// </summary>
-    public bool IsSurprise(IWorldProcess process, int code) => code == MemoryErrors.SegfaultCode
+    public bool IsSurprise(IWorldProcess process, int code) => code == MemoryErrors.SegfaultCode || HasCrashedInShutdown(process, code)
         || ((process.HasServed || NodeExit.IsCrash(code))
             && (!process.IsEndExpected || (ReferenceEquals(process, Killed) && code != process.KilledCode)));
 
@@ -165,6 +173,10 @@ internal sealed class WorldNode : IWorldNode, IDisposable
 
     /// <summary>Releases its log. The process must have ended.</summary>
     public void Dispose() => Log.Dispose();
+
+    /// <summary>Dying of the stop signal is no crash. Nor is SIGPIPE, because that signal also ends a reader such as <c>tee</c>.</summary>
+    private bool HasCrashedInShutdown(IWorldProcess process, int code) =>
+        process == Stopped.Process && NodeExit.IsCrash(code) && code != 128 + Stopped.Signal.Number && code != BrokenPipeCode;
 
     /// <summary>Checks that the started process is the node, and not a script that runs it.</summary>
     private async Task DemandOwnPidAsync(IWorldProcess process, CancellationToken cancellation)

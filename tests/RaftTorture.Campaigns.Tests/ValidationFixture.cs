@@ -29,7 +29,7 @@ public abstract class ValidationFixture
     public void Remove() => Folder.Delete(recursive: true);
 
     private protected static CampaignPlan PlanOf(double minutes) =>
-        Validation.Create("test", "my.yaml", "netns", minutes, Enum.GetValues<Method>());
+        Validation.Create("test", "my.yaml", "netns", minutes, Enum.GetValues<Method>().Except([Method.Operations]));
 
     private protected static CampaignPlan Expecting(params string[] ids) =>
         PlanOf(10) with { Expected = new(ids.ToDictionary(id => id, _ => "ticket 7"), Expectations.None.Gaps) };

@@ -86,9 +86,9 @@ public class ValidateTests : SweepFixture
         Assert.That(error, Does.Contain(message));
     }
 
-    /// <summary>The check, the rules and the search are the cases 0 to 2. Paced runs follow.</summary>
+    /// <summary>Whether a paced run has a verdict. No other case has a list of situations.</summary>
     private static bool HasDecidedRun(string journal) =>
-        File.Exists(journal) && Regex.IsMatch(File.ReadAllText(journal), """{"case":(?![012],)\d+,"validity":"(in)?valid",""");
+        File.Exists(journal) && Regex.IsMatch(File.ReadAllText(journal), """{"case":\d+,"validity":"(in)?valid",.*"coverage":\[""");
 
     /// <summary>Whether the search, which follows the rules, has met a failure or decided each activity so far.</summary>
     private static bool HasDecidedSearch(string files)

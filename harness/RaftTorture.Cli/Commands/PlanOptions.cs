@@ -197,6 +197,10 @@ internal static class PlanOptions
             "A step of a scripted scenario, which replaces the nemesis: 'kill leader', 'wait 2s', 'heal'. Repeatable.",
             (plan, steps) => plan with { Scenario = [.. steps] });
         yield return Of<string>(
+            heading, ["--operation"], "NAME",
+            $"A short scripted test of an operation, which replaces the nemesis: {string.Join(", ", OperationTest.Names)}.",
+            (plan, name) => plan with { Operation = name });
+        yield return Of<string>(
             heading, ["--rule"], "NAMES",
             $"In the lockstep world, the rules to test, separated by commas: {string.Join(", ", Rule.All.Select(rule => rule.Name))}. "
             + "Default: all.",

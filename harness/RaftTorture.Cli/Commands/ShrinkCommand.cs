@@ -69,6 +69,8 @@ public static class ShrinkCommand
 
         if (failed.Plan.Traits().IsStepped)
             throw new PlanException("`rules` and `fuzz` leave nothing to remove: their report has the shortest timeline of each finding");
+        if (failed.Plan.Operation is { } operation)
+            throw new PlanException($"the {operation} test is a fixed script, so it cannot be shrunk: its report has the whole timeline");
         var trials = new ShrinkTrials(failed, folder, OwnProgram.Command(), JobPool.For(failed.Plan.World, jobs, error.WriteLine));
         var shrinker = new RunShrinker(failed, trials, error.WriteLine);
         output.WriteLine(VisibleText.Of(failed.Verdict.Summary));

@@ -38,7 +38,7 @@ internal sealed class ValidationProgress(Func<CampaignCase, (string Counts, IEnu
         { Replays.Count: > 0 and var count } => $"retesting {English.Count(count, "known finding")}",
         { Known: { } known } => $"retesting {Shorten(known.Signature)}",
         { Method: Method.Run } => $"real-time test (seed {each.Seed})",
-        _ => each.Method!.Value.Word(),
+        _ => each.Operation ?? each.Method!.Value.Word(),
     };
 
     private static string Shorten(string id) => id.Length <= MaxIdLength ? id : $"{id[..(MaxIdLength - 1)]}…";

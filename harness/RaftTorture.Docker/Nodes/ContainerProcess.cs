@@ -52,6 +52,8 @@ internal sealed class ContainerProcess : IWorldProcess
 
     public DataLayout Data { get; init; } = DataLayout.Default;
 
+    public string? ImageId { get; init; }
+
     public bool IsPidItsOwn => false;
 
     public Task<int> Ended { get; }

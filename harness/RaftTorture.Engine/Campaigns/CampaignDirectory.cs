@@ -132,6 +132,7 @@ public sealed class CampaignDirectory
 public sealed record CampaignIdentity(CampaignPlan Plan, string Program, Shard Shard)
 {
     /// <summary>Of a validation: a hash of the system's program and description; null if it is not known.</summary>
+    /// <remarks>The hash of a second version is appended. A validation that an earlier release began lacks it, and still resumes.</remarks>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Fingerprint { get; init; }
 
@@ -143,7 +144,8 @@ public sealed record CampaignIdentity(CampaignPlan Plan, string Program, Shard S
         (this with { Program = "", Shard = other.Shard, Fingerprint = other.Fingerprint }).Json
         != (other with { Program = "", Plan = other.Plan with { Defaults = Plan } }).Json ? "the plan differs"
         : Shard != other.Shard ? $"it is shard {Shard}"
-        : Fingerprint is not null && Fingerprint != other.Fingerprint ? "the program or the target file has changed since it began"
+        : Fingerprint is not null && other.Fingerprint?.StartsWith(Fingerprint, StringComparison.Ordinal) is not true
+            ? "the program or the target file has changed since it began"
         : Program != other.Program && Plan.Worlds.Contains(CampaignPlan.SimulatedWorld) ? "another build started it"
         : null;
 }

@@ -45,7 +45,10 @@ public sealed class CampaignRun(
     /// <returns>True if the campaign is complete: every case ran and every failure was examined, or the time was up.</returns>
     public async Task<bool> PlayAsync(CancellationToken interrupt)
     {
-        Schedule = plan.Methods is null ? null : new ValidationSchedule(plan, shard, directory.Journal().Results, () => Elapsed);
+        Schedule = plan.Methods is null ? null : new ValidationSchedule(plan, shard, directory.Journal().Results, () => Elapsed)
+        {
+            HasSlotForOperations = RunnerOf(plan.Worlds[0]).Jobs.HasExtraSlot,
+        };
         using (var journal = JsonLines.Continue<CaseResult>(directory.In(CampaignDirectory.CasesFile)))
         {
             foreach (var (index, world) in plan.Worlds.Index())

@@ -71,7 +71,7 @@ public sealed class RealCases(
         if (bug.IsControl || plan.Reruns == 0 || bug.Directory is not { } run)
             return null;
         var failed = RunDirectory.Load(directory.In(run));
-        if (failed.Plan.Traits().IsStepped)
+        if (failed.Plan.Traits().IsStepped || failed.Plan.Operation is not null)
             return null; // Its scenario has nothing to remove.
         var trials = new ShrinkTrials(failed, directory.In(run), program, jobs);
         var shrunk = await new RunShrinker(failed, trials, report)

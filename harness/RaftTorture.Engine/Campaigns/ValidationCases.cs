@@ -31,7 +31,10 @@ public sealed class ValidationCases(
     private volatile bool _haveRulesLeft;
 
     /// <summary>The search, and the rules or as many runs as fit beside it. Fewer while the runs are late.</summary>
-    public JobPool Jobs { get; } = new(Math.Min(maxJobs ?? int.MaxValue, 1 + MachineCapacity.Read().RunsBesideLockstep), _ => { });
+    public JobPool Jobs { get; } = new(Math.Min(maxJobs ?? int.MaxValue, 1 + MachineCapacity.Read().RunsBesideLockstep), _ => { })
+    {
+        HasExtraSlot = !(maxJobs <= 1 + MachineCapacity.Read().RunsBesideLockstep), // For the operation tests, unless --jobs forbids it.
+    };
 
     /// <summary>Shrinks the findings of paced runs; null if that is not possible.</summary>
     public ICaseRunner? Shrinker { get; init; }

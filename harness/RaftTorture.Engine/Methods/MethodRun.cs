@@ -35,6 +35,8 @@ public sealed class MethodRun
 
     private CampaignCase Case => _request.Case;
 
+    private bool IsRealTime => Case.Method is Method.Run or Method.Operations;
+
     /// <returns>Null if the directory is that of a plain run.</returns>
     public static MethodRun? Open(RunDirectory files) =>
         Read<MethodRequest>(Path.Combine(files.Path, RequestFile)) is { } request ? new(files, request) : null;
@@ -66,16 +68,18 @@ public sealed class MethodRun
                 _ => await RunOnceAsync(template, interrupt),
             });
         }
-        catch (Exception refused) when (refused is PlanException || (refused is ClusterException && Case.Method != Method.Run))
+        catch (Exception refused) when (refused is PlanException || (refused is ClusterException && !IsRealTime))
         {
             Write(new(Refused(Case, refused)));
         }
     }
 
     /// <summary>The result of a case whose method cannot run with this system. Without its rules, a validation is not valid.</summary>
-    internal static CaseResult Refused(CampaignCase each, Exception reason) => LeftOut(
-        each, reason.Message.ReplaceLineEndings(" "),
-        isUnusable: each.Method is Method.Check or Method.Rules || (each.Method == Method.Fuzz && reason is ClusterException));
+    internal static CaseResult Refused(CampaignCase each, Exception reason) => each.Method == Method.Operations
+        ? OperationResults.Skipped(each, WorldCatalog.WithoutAdviceToOmit(reason.Message.ReplaceLineEndings(" ")))
+        : LeftOut(
+            each, reason.Message.ReplaceLineEndings(" "),
+            isUnusable: each.Method is Method.Check or Method.Rules || (each.Method == Method.Fuzz && reason is ClusterException));
 
     /// <summary>The result of a case whose method cannot run here.</summary>
     internal static CaseResult LeftOut(CampaignCase each, string why, bool isUnusable = false) =>
@@ -85,6 +89,7 @@ public sealed class MethodRun
     internal static CaseResult ResultOf(CampaignCase each, RunRecord record, Occurrence[] occurrences, bool isCutShort)
     {
         var (verdict, result) = (record.Verdict, RealCases.ResultOf(each, record, "."));
+        var name = each.Operation ?? $"seed {each.Seed}";
         var isLate = record.ToOverload() != Overload.None;
         Occurrence[] doubtful = [.. occurrences.Where(seen => isLate && !each.IsRepeat && seen.Harm == Harm.Stall)];
         Occurrence[] certain = [.. occurrences.Except(doubtful)];
@@ -94,7 +99,7 @@ public sealed class MethodRun
         List<TrialOutcome> outcomes =
             [.. certain.Select(seen => new TrialOutcome.Failed(seen.Id, seen.Harm) { DecidesSubject = isComplete })];
         if (doubt is not null)
-            outcomes.Add(new TrialOutcome.Inconclusive($"{(each.Known is null ? $"seed {each.Seed}" : "a known finding")}: {doubt}"));
+            outcomes.Add(new TrialOutcome.Inconclusive($"{(each.Known is null ? name : "a known finding")}: {doubt}"));
         else if (verdict.Validity == Validity.Valid)
             outcomes.Add(new TrialOutcome.Passed(isComplete));
         else if (verdict.Validity == Validity.Unknown)
@@ -152,17 +157,19 @@ public sealed class MethodRun
     private async Task<MethodReport> RunOnceAsync(TestRun template, CancellationToken interrupt)
     {
         var (record, _, startFailure) = await template.RunAsync(interrupt);
+        if (startFailure is not null && Case.Method == Method.Operations)
+            return new(OperationResults.NotStarted(Case, record));
         if (startFailure is not null)
             return new(RealCases.ResultOf(Case, record, ".") with { IsHarnessFailure = true });
-        var occurrences = record.Verdict.Validity == Validity.Invalid ? Occurrences.FromRun(record, $"seed {Case.Seed}", ".") : [];
+        var where = record.Plan.Operation ?? $"seed {Case.Seed}";
+        var occurrences = record.Verdict.Validity == Validity.Invalid ? Occurrences.FromRun(record, where, ".") : [];
 
-        // The seed alone would give a replay another order of situations.
-        if (record.Plan.DeferredSituations is not null)
+        // The seed alone would give a replay another order of situations, and no operation.
+        if (record.Plan.DeferredSituations is not null || record.Plan.Operation is not null)
             occurrences = [.. occurrences.Select(seen => seen with { ReplayPlan = PlanYaml.Write(record.Plan) })];
-        return new(ResultOf(Case, record, [.. occurrences], isCutShort: interrupt.IsCancellationRequested))
-        {
-            Overload = record.ToOverload(),
-        };
+        var result = ResultOf(Case, record, [.. occurrences], isCutShort: interrupt.IsCancellationRequested);
+        return Case.Method == Method.Operations ? new(OperationResults.From(Case, record, result))
+            : new(result) { Overload = record.ToOverload() };
     }
 
     private async Task<CaseResult> CheckAsync(TestRun template, CancellationToken interrupt)

@@ -20,10 +20,18 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
     /// <summary>With few families, a run has several changes of members, and crashes between them.</summary>
     private const string MembersNemesis = $"{PlanDefaults.Paced},membership,kill";
 
+    /// <summary>Operation tests run beside the rules and the search, so their load is light.</summary>
+    private const int OperationRateHz = 40, OperationClientsPerNode = 4;
+
+    /// <summary>Lets a built-in system take snapshots under that load. A target file sets its own threshold.</summary>
+    private const int OperationSnapshotThreshold = 100;
+
     private readonly Plan _run = resolve(template);
 
     /// <summary>Why rules and fuzz cannot run here; null if they can.</summary>
     public string? WhyNoLockstep { get; init; } = WhyNoNamespaces();
+
+    private bool SetsThreshold => template.SnapshotThreshold != new Plan { Seed = 0 }.SnapshotThreshold;
 
     /// <summary>Why this machine has no lockstep; null if it has.</summary>
     public static string? WhyNoNamespaces() =>
@@ -46,6 +54,8 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
         {
             Loads = Loads().ToList() is [_, ..] loads ? loads : null,
             Expected = system?.Expected,
+            SkippedOperations = OperationTest.Names.Select(each => (Name: each, Why: WhySkipped(each))).Where(each => each.Why is not null)
+                .ToDictionary(each => each.Name, each => each.Why!),
         };
     }
 
@@ -53,10 +63,13 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
     /// <param name="images">The ids of its images.</param>
     public string? Fingerprint(IEnumerable<string> images)
     {
-        if (system is null)
-            return null;
-        var hashes = system.Files(_run).Select(file => Installation.HashOf(file) ?? "").Concat(images);
-        return Convert.ToHexStringLower(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(string.Join(' ', hashes))))[..16];
+        return system is null ? null : Hash(system, images) + (system.Other is { } other ? Hash(other, []) : "");
+
+        string Hash(SystemFactory version, IEnumerable<string> ids)
+        {
+            var hashes = version.Files(_run).Select(file => Installation.HashOf(file) ?? "").Concat(ids);
+            return Convert.ToHexStringLower(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(string.Join(' ', hashes))))[..16];
+        }
     }
 
     /// <exception cref="PlanException">The method of the case cannot test this system.</exception>
@@ -68,6 +81,7 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
         {
             Method.Check => _run,
             Method.Run => RunOf(each, campaign) with { StopAtViolation = stops },
+            Method.Operations => OperationOf(each.Operation!) with { Seed = each.Seed, StopAtViolation = stops },
             Method.Points => WithSystem(PointSweep.DefaultPlan) with
             {
                 Name = "points",
@@ -100,14 +114,42 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
     /// <summary>Gives a plan today's system and options, which may have cured a known finding.</summary>
     private Plan WithSystem(Plan plan) => plan with
     {
-        System = template.System,
+        System = SystemOf(plan),
         NodeArguments = template.NodeArguments,
         SystemOptions = template.SystemOptions,
         LivenessSeconds = template.LivenessSeconds,
-        SnapshotThreshold = template.SnapshotThreshold == new Plan { Seed = 0 }.SnapshotThreshold
-            ? plan.SnapshotThreshold
-            : template.SnapshotThreshold,
+        SnapshotThreshold = SetsThreshold ? template.SnapshotThreshold : plan.SnapshotThreshold,
     };
+
+    /// <summary>Of two versions, lockstep and the operations that change no version test the second, which is the new one.</summary>
+    private string SystemOf(Plan plan) =>
+        system?.Other is not null && (plan.Traits().IsStepped || OperationTest.Find(plan.Operation) is { ChangesVersion: false })
+        && SystemName.Parse(template.System) is { Versions: [_, var second] } name
+            ? $"{name with { Versions = [second] }}"
+            : template.System;
+
+    private string? WhySkipped(string operation) => OperationPrerequisites.WhyMissing(OperationOf(operation), system)
+        ?? (operation == OperationTest.Downgrade.Name && system?.Checks(_run).Operations.Downgrade is not true
+            ? "it is opt-in: add 'operations: {downgrade: true}' to the target file"
+            : null);
+
+    private Plan OperationOf(string operation)
+    {
+        // The reference node runs in the local world by default, which has neither power cuts nor shutdowns.
+        var plan = template with
+        {
+            Operation = operation,
+            World = system is null && !template.Has.World && WhyNoLockstep is null ? WorldCatalog.Netns : _run.World,
+            Nemesis = [],
+            Triggers = [],
+            Scenario = [],
+            Availability = 0,
+            RateHz = Math.Min(template.RateHz, OperationRateHz),
+            SnapshotThreshold = system?.Title is null && !SetsThreshold ? OperationSnapshotThreshold : template.SnapshotThreshold,
+        };
+        plan = plan.WithClientsPerNode(OperationClientsPerNode) with { System = SystemOf(plan) };
+        return operation == OperationTest.SingleNode.Name ? plan with { Nodes = plan.Nodes[..1] } : plan;
+    }
 
     private Plan RunOf(CampaignCase each, CampaignPlan campaign)
     {

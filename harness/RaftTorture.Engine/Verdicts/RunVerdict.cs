@@ -12,6 +12,7 @@ using RaftTorture.Running.Execution;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
+using RaftTorture.Scenarios.Operations;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Schedules;
 using RaftTorture.Scenarios.Workloads;
@@ -43,10 +44,10 @@ internal static class RunVerdict
         string? traceFile = null,
         IEnumerable<IChecker>? custom = null)
     {
-        var (history, limits) = (evidence.History, Limits(plan));
+        var (history, limits) = (OperationVerdict.BeforeWipe(evidence.History, evidence.Receipts), Limits(plan));
         var seen = FailureRuleExplanation.Add(workload.Check(history, limits), plan, directory);
         var checks = directory.ReadChecks();
-        var logHint = evidence.Logs.Count > 0 ? LogHint.Of(evidence.Logs, history, seen) : null;
+        var logHint = evidence.Logs.Count > 0 && history == evidence.History ? LogHint.Of(evidence.Logs, history, seen) : null;
         var mustAgree = checks?.Skipped.Contains(StatusVerdict.SameLog) != true;
         seen = logHint?.Seen ?? seen;
         var isTrial = plan.Traits().IsStepped; // Most of its operations are meant to fail, and its situation says whether it ended.
@@ -54,9 +55,11 @@ internal static class RunVerdict
         Verdict?[] parts =
         [
             seen.UnknownIfUntested(),
-            isTrial ? null : new StatsChecker { MinOkPercent = plan.MinOk ?? StatsChecker.DefaultMinOkPercent }.Check(history, limits),
+            isTrial || plan.Operation is not null ? null
+                : new StatsChecker { MinOkPercent = plan.MinOk ?? StatsChecker.DefaultMinOkPercent }.Check(history, limits),
             plan.Availability == 0 || lost is not null ? null : AvailabilityVerdict.Of(plan.Availability, history),
             schedule.Judge(evidence.Receipts),
+            OperationVerdict.CheckShutdowns(evidence.Receipts, checks ?? new()),
             .. evidence.Witnessed.Select(part => ReplicaCheck.WithViolation(part, seen, history))
                 .Select(part => RepeatedError.AddTo(part, plan.Nodes, NodeLogs.Read(directory, plan.Nodes, checks?.ClockStartNs ?? 0))),
             .. lost?.Checker == RunEvidence.Store ? [] : CheckNodes(plan, checks, directory), // Their data may be on the full disk.
@@ -65,7 +68,10 @@ internal static class RunVerdict
             TraceVerdictBuilder.Check(plan, directory, traceFile),
         ];
         var own = (custom ?? []).Select(checker => CheckCustom(checker, history, limits));
-        var verdict = Verdict.Compose("run", [.. parts.OfType<Verdict>(), .. own]);
+        var verdict = Compose(OperationVerdict.Excuse(plan, [.. parts.OfType<Verdict>(), .. own], evidence.Receipts, checks ?? new()));
+        var script = evidence.Witnessed.FirstOrDefault(part => part.Checker == OperationVerdict.Name);
+        if (OperationVerdict.SkipsFinalChecks(plan, script) || OperationVerdict.WarningsOf(verdict).Any(each => each.Id == plan.Operation))
+            return verdict;
         if (isTrial && verdict.Parts.Any(part => part.Checker == RuleOutcome.Situation))
             return verdict;
         verdict = SkippedChecks.Add(verdict, WhyMissing(plan, verdict, evidence, directory, traceFile));
@@ -112,6 +118,14 @@ internal static class RunVerdict
     public static Verdict FirstInvalid(Verdict verdict) =>
         verdict.Parts.FirstOrDefault(part => part.Validity == Validity.Invalid) ?? verdict;
 
+    /// <summary>Joins the parts of a run's verdict. The summary of a valid run has its warnings, which could be overlooked.</summary>
+    private static Verdict Compose(IReadOnlyList<Verdict> parts)
+    {
+        var verdict = Verdict.Compose("run", parts);
+        var warnings = OperationVerdict.WarningsOf(verdict).Select(each => $"; with the warning {each.Id}");
+        return verdict.Validity == Validity.Valid ? verdict with { Summary = verdict.Summary + string.Concat(warnings) } : verdict;
+    }
+
     private static NodeFailure ToNodeFailure(ClusterException failure)
     {
         var end = new NodeFailure("a node", 0, IsAtStart: true) { HasEnded = failure.HasNodeEnded, Log = failure.Log };
@@ -135,7 +149,7 @@ internal static class RunVerdict
     {
         const string endedEarly = "the run ended early";
         var liveness = run.Parts.FirstOrDefault(part => part.Checker == LivenessVerdict.Name);
-        var common = liveness is null ? endedEarly : !plan.IsPaced && plan.Scenario.IsEmpty ? "it needs the nemesis paced" : null;
+        var common = liveness is null ? endedEarly : !plan.IsPaced && !plan.IsScripted ? "it needs the nemesis paced" : null;
         var hasCorruption = NemesisCatalog.Kinds(plan).Contains(FaultKind.Corruption);
         var progress = hasCorruption ? "a node with damaged files need not serve"
             : plan.IsPaced ? "no fault left a healthy majority"
@@ -147,9 +161,9 @@ internal static class RunVerdict
         [
             (AvailabilityVerdict.Name, plan.Availability == 0 ? null : endedEarly),
             (ProcessesVerdict.Name, endedEarly),
-            (LivenessVerdict.ProgressName, common ?? progress),
+            (LivenessVerdict.ProgressName, plan.Operation is null ? common ?? progress : null),
             (LivenessVerdict.Name, endedEarly),
-            (ReplicaCheck.Name, common ?? replicas),
+            (ReplicaCheck.Name, plan.Operation == OperationTest.SingleNode.Name ? null : common ?? replicas),
             (StatusVerdict.Name, plan.Traits().SpeaksMaelstrom || !File.Exists(TextFile.Find(directory.Statuses))
                 ? null
                 : run.Parts.Any(part => part.Checker == RunEvidence.Description) ? "a field of the target file cannot be read"
@@ -187,7 +201,7 @@ internal static class RunVerdict
     [
         .. earlier.Parts.Where(part => part.Checker is ProcessesVerdict.Name or LivenessVerdict.ProgressName or LivenessVerdict.Name
             or ReplicaCheck.Name or StreamingCheckers.VerdictName or MessageNetwork.VerdictName or RunEvidence.Hosts or RunEvidence.Store
-            or RunEvidence.Description or RuleOutcome.Situation or RuleOutcome.Elections or RuleOutcome.Restart
+            or RunEvidence.Description or RuleOutcome.Situation or RuleOutcome.Elections or RuleOutcome.Restart or OperationVerdict.Name
             || (part.Checker == ResourcesVerdict.Name && RuleOutcome.SituationOf(earlier) is not null)
             || part.Checker.StartsWith(CustomPrefix, StringComparison.Ordinal)),
     ];

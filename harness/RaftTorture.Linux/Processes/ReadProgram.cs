@@ -5,7 +5,8 @@ using RaftTorture.Linux.Cleanup;
 namespace RaftTorture.Linux.Processes;
 
 /// <summary>Identifies the program that a process runs, by its loaded files.</summary>
-internal sealed record ReadProgram(int Pid) : KernelRequest<RunningProgram>
+/// <param name="DataDirectory">As the process sees it. The files in it are not part of the program.</param>
+internal sealed record ReadProgram(int Pid, string DataDirectory) : KernelRequest<RunningProgram>
 {
     protected override Task<RunningProgram> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
@@ -17,7 +18,8 @@ internal sealed record ReadProgram(int Pid) : KernelRequest<RunningProgram>
             // The executable that .NET generates is the same for every version. The program is the assembly next to it.
             var assembly = CommandLine().FirstOrDefault(word => word.EndsWith(".dll", StringComparison.OrdinalIgnoreCase))
                 ?? (File.Exists($"{root}{executable}.dll") ? $"{executable}.dll" : null);
-            return Task.FromResult(assembly is null ? Executable(executable) : Assembly(root, Absolute(assembly)));
+            var program = assembly is null ? Executable(executable) : Assembly(root, Absolute(assembly));
+            return Task.FromResult(program with { Launch = HashLaunch(root) });
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
@@ -26,6 +28,18 @@ internal sealed record ReadProgram(int Pid) : KernelRequest<RunningProgram>
     }
 
     private string[] CommandLine() => File.ReadAllText($"/proc/{Pid}/cmdline").Split('\0', StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>Hashes what selects the script or jar of an interpreter: arguments, the files they name, variables, directory.</summary>
+    private string HashLaunch(string root)
+    {
+        // Each new container has another host name. Devices and pipes have no length, and must not be read.
+        var variables = File.ReadAllText($"/proc/{Pid}/environ").Split('\0').Where(each => each.Split('=')[0] != "HOSTNAME");
+        var files = CommandLine().Skip(1).SelectMany(word => word.Split('=', ':')).Select(Absolute)
+            .Where(path => !path.StartsWith($"{DataDirectory}/", StringComparison.Ordinal)).Select(path => root + path)
+            .Where(path => File.Exists(path) && new FileInfo(path) is { Length: > 0, LinkTarget: null });
+        string[] parts = [LinkOf("cwd"), Fingerprint(files), .. CommandLine(), .. variables.Order(StringComparer.Ordinal)];
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', parts))))[..12];
+    }
 
     private string Absolute(string path) => Path.IsPathRooted(path) ? path : Path.Combine(LinkOf("cwd"), path);
 
@@ -57,5 +71,8 @@ internal sealed record ReadProgram(int Pid) : KernelRequest<RunningProgram>
 /// <param name="Fingerprint">A hash of its files. Different versions have different hashes.</param>
 internal sealed record RunningProgram(string Path, string Fingerprint)
 {
-    public override string ToString() => $"{System.IO.Path.GetFileName(Path)} ({Fingerprint})";
+    /// <summary>A hash of how it was started. Two versions of a script differ only in this.</summary>
+    public string Launch { get; init; } = "";
+
+    public override string ToString() => $"{System.IO.Path.GetFileName(Path)} ({Fingerprint}, command {Launch})";
 }

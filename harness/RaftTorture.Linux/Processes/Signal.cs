@@ -19,6 +19,13 @@ internal enum Signal
 
     /// <summary>SIGCONT: continues the process.</summary>
     Continue,
+
+    // A target file can name these in place of SIGTERM.
+    Interrupt,
+    Quit,
+    Hangup,
+    User1,
+    User2,
 }
 
 internal static class Signals
@@ -27,6 +34,9 @@ internal static class Signals
 
     extension(Signal signal)
     {
+        /// <summary>Whether it asks a process to shut down.</summary>
+        public bool IsGraceful => signal is not (Signal.Kill or Signal.Stop or Signal.Continue);
+
         /// <summary>Sends the signal. Does nothing if the process is gone; the probe that follows will notice.</summary>
         /// <exception cref="PlatformNotSupportedException">Windows supports no signal but Kill.</exception>
         public void SendTo(int pid)
@@ -37,16 +47,33 @@ internal static class Signals
                 throw new Win32Exception(error, $"kill({pid}, {signal}) failed");
         }
 
-        /// <summary>SIGSTOP and SIGCONT have different numbers on Linux and on the BSDs, including macOS.</summary>
-        private int Number => signal switch
+        /// <summary>Some signals have different numbers on Linux and on the BSDs, including macOS.</summary>
+        public int Number => signal switch
         {
             Signal.Kill => 9,
             Signal.Terminate => 15,
+            Signal.Hangup => 1,
+            Signal.Interrupt => 2,
+            Signal.Quit => 3,
+            Signal.User1 => OperatingSystem.IsLinux() ? 10 : 30,
+            Signal.User2 => OperatingSystem.IsLinux() ? 12 : 31,
             Signal.Stop => OperatingSystem.IsLinux() ? 19 : 17,
             Signal.Continue => OperatingSystem.IsLinux() ? 18 : 19,
             _ => throw new UnreachableException(),
         };
     }
+
+    /// <summary>Returns the stop signal that a target file names.</summary>
+    public static Signal Parse(string name) => name switch
+    {
+        "SIGTERM" => Signal.Terminate,
+        "SIGINT" => Signal.Interrupt,
+        "SIGQUIT" => Signal.Quit,
+        "SIGHUP" => Signal.Hangup,
+        "SIGUSR1" => Signal.User1,
+        "SIGUSR2" => Signal.User2,
+        _ => throw new UnreachableException(name),
+    };
 
     /// <summary>The id by which <see cref="SendTo"/> reaches the whole process group; the process itself if it leads no group.</summary>
     public static int GroupOf(int pid) => !OperatingSystem.IsWindows() && ProcessGroup(pid) == pid ? -pid : pid;
@@ -76,7 +103,10 @@ internal static class Signals
 }
 
 /// <summary>Sends a signal to a process, and to its whole process group if it leads one. Does nothing if the process is gone.</summary>
-/// <remarks>The group matters because a node may be a script that starts a server. A kill reaches all descendants too.</remarks>
+/// <remarks>
+/// The group matters because a node may be a script that starts a server. A kill reaches all descendants too. In a container only the first
+/// process gets the stop signal, as with <c>docker stop</c>.
+/// </remarks>
 internal sealed record SendSignal(int Pid, Signal Signal) : KernelRequest<EmptyReply>
 {
     protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
@@ -89,7 +119,7 @@ internal sealed record SendSignal(int Pid, Signal Signal) : KernelRequest<EmptyR
             // Descendants are listed first, because they get another parent when theirs dies.
             int[] pids = Signal == Signal.Kill ? [Pid, .. ProcessTree.Descendants(Pid)] : [Pid];
             foreach (var pid in pids)
-                StopLock.Send(Signal, Signals.GroupOf(pid));
+                StopLock.Send(Signal, Signal.IsGraceful && ProcessTree.IsContainerInit(pid) ? pid : Signals.GroupOf(pid));
             return Task.FromResult(EmptyReply.It);
         }
         catch (Win32Exception refused)

@@ -1,6 +1,7 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
+using RaftTorture.Scenarios.Operations;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
@@ -58,6 +59,7 @@ public static class Symptoms
         RuleOutcome.Elections or StatusVerdict.Name => Harm.TwoLeaders,
         ProcessesVerdict.Name or LogsVerdict.Name or RuleOutcome.Restart => Harm.NodeEnds,
         LivenessVerdict.Name or LivenessVerdict.ProgressName or AvailabilityVerdict.Name or "stats" => Harm.Stall,
+        OperationVerdict.Name or OperationVerdict.SlowShutdown => Harm.Stall,
         ResourcesVerdict.Name => Harm.Other,
         _ => Harm.WrongData,
     };

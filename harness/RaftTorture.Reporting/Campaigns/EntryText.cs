@@ -79,7 +79,8 @@ internal static class EntryText
         if (outcome.IsRetest)
             return outcome.Validity == Validity.Valid ? ("A fixed bug may have hidden others. Look for them with:", Command("validate"))
                 : null;
-        return outcome.Validity == Validity.Valid && outcome.Gaps.FirstOrDefault(gap => gap.IsMajor) is { } gap ? (gap.Sentence!, null)
+        return outcome.Validity == Validity.Valid && outcome.Gaps.FirstOrDefault(gap => gap.IsMajor && !gap.IsOfOperations) is { } gap
+            ? (gap.Sentence!, null)
             : null;
 
         string Command(string name, params string[] ids) =>

@@ -4,6 +4,7 @@ using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
+using RaftTorture.Scenarios.Operations;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
@@ -14,6 +15,8 @@ namespace RaftTorture.Reporting.Campaigns;
 /// </summary>
 internal static class FindingTitle
 {
+    public const string MissingWrite = "Acknowledged write missing on a node";
+
     private const string KillIsEnough = " (kill -9 is enough)";
 
     /// <summary>Such as "Acknowledged write lost after a power cut (kill -9 is not enough)".</summary>
@@ -33,7 +36,7 @@ internal static class FindingTitle
             && !TrialFailure.ShowsSecondApply(violation)
             && trial.Moves.LastOrDefault(move => move.Kind is MoveKind.Audit or MoveKind.Scenario) is { Kind: MoveKind.Audit } audit
             && audit.TimeNs < WrongAnswer.Of(violation).Asked.TimeNs;
-        return (isMissing ? "Acknowledged write missing on a node" : SymptomOf(part, violation)) + circumstances;
+        return (isMissing ? MissingWrite : SymptomOf(part, violation)) + circumstances;
     }
 
     /// <summary>The same scenario passes without its decisive step, so the rule itself names the cause.</summary>
@@ -56,6 +59,7 @@ internal static class FindingTitle
         (_, ViolationClass.AbortedRead) => "Write applied although it was reported as failed",
         (_, ViolationClass.Unexplained) => "No order of the operations explains the responses",
         (_, { } kind) => Capitalized(ViolationWords.Meaning(kind)),
+        _ when OperationVerdict.SymptomOf(part) is { } failure => failure.Title,
         ({ } symptom, _) => symptom.Title,
         _ => Symptoms.HarmOf(part) switch
         {

@@ -62,22 +62,30 @@ public static class Occurrences
     /// <param name="record">An invalid run in real time.</param>
     public static IReadOnlyList<Occurrence> FromRun(RunRecord record, string where, string directory)
     {
-        const string inRun = " in a real-time test";
+        var operation = record.Plan.Operation;
+        var inRun = operation is null ? " in a real-time test" : $" in the {operation} test";
         var run = RunSummary.Of(record);
         var place = Occurrence.At(where, directory, RepeatCommand.For(record)) with { Trigger = new(ClassesOf(record), IsTested: false) };
-        var crashes = TrialFailure.CrashesIn(record.Verdict).Select(each => FromCrash(each, Diagnosis.StoryOf(each, run), place)).ToList();
-        var incidents = Diagnosis.WithoutCrashes(run)
+        var crashes = TrialFailure.CrashesIn(record.Verdict).Select(each => FromCrash(each, Diagnosis.StoryOf(each, run), place) with
+        {
+            Title = LoggedError.Describe(each, circumstances: operation is null ? "" : inRun),
+        }).ToList();
+        var incidents = (operation is null ? Diagnosis.WithoutCrashes(run) : WithOneIdForWrongData(Diagnosis.WithoutCrashes(run)))
             .Select(each => (each.First.Part, Seen: FromIncident(each.First, each.Incident) with { Id = each.Id }))
             .DistinctBy(each => (each.Seen.Id, each.Seen.Cause.Id))
             .ToList();
         var first = record.Verdict.Parts.First(part => part.Validity == Validity.Invalid);
         var primary = incidents.Find(each => each.Part == first).Seen ?? (first.NodeFailures is null ? null : crashes.FirstOrDefault());
-        return [.. incidents.Select(each => each.Seen).Concat(crashes).Select(seen => seen with { IsSecondary = seen != primary })];
+        return [.. incidents.Select(each => each.Seen).Concat(crashes).Select(seen => Named(seen) with { IsSecondary = seen != primary })];
+
+        Occurrence Named(Occurrence seen) => operation is null ? seen : seen with { Id = $"{operation}-{seen.Id}", FormerIds = [] };
 
         Occurrence FromIncident(Failure failure, Incident incident)
         {
             var finding = $"Finding: {(failure.Violation?.Sentence ?? incident.Title).TrimEnd('.')}. {incident.Size}".TrimEnd();
-            var title = FindingTitle.SymptomOf(failure.Part, failure.Violation) + inRun;
+            var isMissing = operation is not null && failure.Violation?.Class == ViolationClass.StaleRead
+                && record.Verdict.Parts.Any(part => part is { Checker: RuleOutcome.Replicas, Validity: Validity.Invalid });
+            var title = (isMissing ? FindingTitle.MissingWrite : FindingTitle.SymptomOf(failure.Part, failure.Violation)) + inRun;
             return place with
             {
                 Title = title,
@@ -110,6 +118,12 @@ public static class Occurrences
         Harm = Harm.NodeEnds,
         Log = crash.Log ?? [],
     };
+
+    /// <summary>Keeps the violation that affects the most keys. Lost data cause several kinds, which differ from run to run.</summary>
+    private static IEnumerable<(string Id, Failure First, Incident Incident)> WithOneIdForWrongData(
+        IEnumerable<(string Id, Failure First, Incident Incident)> failures) => failures
+        .Select(e => e.First.Part.Checker is "linearizable" or RuleOutcome.Replicas ? e with { Id = TrialFailure.WrongData } : e)
+        .OrderByDescending(each => each.Incident.Keys.Length).DistinctBy(each => each.Id);
 
     /// <summary>The timeline of a trial ends with its worst failure. Any other takes that place in its own timeline.</summary>
     private static Occurrence InTrial(RunRecord trial, TrialFailure failure, string title, Occurrence place)

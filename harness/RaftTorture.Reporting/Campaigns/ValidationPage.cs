@@ -120,8 +120,11 @@ internal static class ValidationPage
         var reports =
             from each in outcome.Cases
             where each.Case.Method == method && each is { Case.Known: null, Result.Directory: not null }
-            select Link(each.Result!.Directory!, $"{VerdictWords.Symbol(each.Result.Validity)} seed {each.Case.Seed}");
-        var items = method == Method.Rules ? outcome.Coverage.Rules : outcome.Coverage.CrashPoints;
+            let name = each.Case.Operation ?? $"seed {each.Case.Seed}"
+            select Link(each.Result!.Directory!, $"{VerdictWords.Symbol(each.Result.Validity)} {name}");
+        var items = method == Method.Rules ? outcome.Coverage.Rules
+            : method == Method.Operations ? outcome.Coverage.Operations
+            : outcome.Coverage.CrashPoints;
         var table = method switch
         {
             Method.Fuzz => Matrix(outcome.Coverage.Activities),
@@ -133,8 +136,9 @@ internal static class ValidationPage
 
     private static Html Row(TestedItem item) => Html.Of($"<tr><th scope=\"row\">{item.Name}</th>{Result(item)}<td>{item.Why}</td></tr>\n");
 
-    private static Html Result(TestedItem item) =>
-        Html.Of($"<td class=\"{VerdictWords.Word(item.Validity)}\">{VerdictWords.Symbol(item.Validity)}</td>");
+    private static Html Result(TestedItem item) => item is { HasWarning: true, Validity: Validity.Valid }
+        ? Html.Of($"<td class=\"unknown\">!</td>")
+        : Html.Of($"<td class=\"{VerdictWords.Word(item.Validity)}\">{VerdictWords.Symbol(item.Validity)}</td>");
 
     private static Html Matrix(IReadOnlyList<TestedItem> activities)
     {

@@ -52,8 +52,18 @@ public static class ValidationText
                 + (runs.Count(run => run.Validity == Validity.Unknown) is > 0 and var open ? $"; {open} inconclusive" : ""));
         }
 
+        if (coverage.Results[Method.Operations].Any())
+        {
+            var groups = coverage.Operations.OrderBy(item => item.Validity == Validity.Unknown).GroupBy(ResultOf, item => item.Name);
+            yield return (Method.Operations, string.Join("; ", groups.Select(same => $"{same.Key}: {string.Join(", ", same)}")));
+        }
+
         if (coverage.CrashPoints.Count > 0)
             yield return (Method.Points, $"{Passed(coverage.CrashPoints)} crash points passed{Failed(coverage.CrashPoints)}");
+
+        static string ResultOf(TestedItem operation) => operation.Validity == Validity.Invalid ? "failed"
+            : operation.Validity == Validity.Unknown ? "not tested"
+            : operation.HasWarning ? "warned" : "passed";
 
         static string Passed(IReadOnlyList<TestedItem> items) => $"{items.Count(item => item.Validity == Validity.Valid)} of {items.Count}";
 
@@ -97,7 +107,10 @@ public static class ValidationText
     {
         var (coverage, name) = (outcome.Coverage, outcome.Plan.Name);
         (Method Method, IReadOnlyList<TestedItem> Items)[] items =
-            [(Method.Rules, coverage.Rules), (Method.Fuzz, coverage.Activities), (Method.Points, coverage.CrashPoints)];
+        [
+            (Method.Rules, coverage.Rules), (Method.Fuzz, coverage.Activities), (Method.Points, coverage.CrashPoints),
+            (Method.Operations, coverage.Operations),
+        ];
         return
         [
             .. outcome.Findings.Select(finding => new Trial(
@@ -155,7 +168,7 @@ public static class ValidationText
         ("Known findings that need more replays", InStage(outcome.IsRetest ? [] : lives, FindingTrend.NotTried)),
         ("Saved reproducers", outcome.IsRetest ? [] : SavedLines([.. outcome.Retests.Where(result => result.Finding.IsSaved)])),
         ("Expected", ExpectedSection.Notes(outcome)),
-        ("Warnings", outcome.Ledger.Combined.Warnings.Select(warning => warning.Describe())),
+        ("Warnings", outcome.Ledger.Warnings.Select(warning => warning.Describe())),
         ("Notices", outcome.Coverage.Notices),
     ];
 

@@ -5,6 +5,7 @@ using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
+using RaftTorture.Scenarios.Operations;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Incidents;
@@ -56,7 +57,8 @@ public static class Diagnosis
             let incident = Explain([.. same], isWorst ? causes.Find(byHarm) : null, run, cluster)
             select (same.Key, same.First(), incident);
 
-        static string IdOf(Failure failure) => TrialFailure.IdOf(failure.Part.Checker, failure.Violation);
+        static string IdOf(Failure failure) =>
+            OperationVerdict.SymptomOf(failure.Part)?.Id ?? TrialFailure.IdOf(failure.Part.Checker, failure.Violation);
     }
 
     /// <summary>What led to the end of a node, or to a failure that it logged.</summary>

@@ -42,6 +42,8 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
 
     public IEnumerable<string> Sentences()
     {
+        if (run.Record.Plan.Operation is not null)
+            return InOrder([.. Describe(StepsOfOperation()), .. First.IsUndated ? [] : Observations()]);
         if (First is { IsUndated: true, Part.Checker: var checker })
         {
             return checker == LivenessVerdict.Name
@@ -73,7 +75,6 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
 
     private IEnumerable<(long, string)> Faults()
     {
-        var nodes = run.Record.Plan.Nodes;
         var inForce = Moments().SelectMany(atNs => run.Faults.Where(fault => fault.StartNs <= atNs && fault.EndNs >= atNs).Reverse());
         var recent = run.Faults.Where(fault => fault.StartNs <= Moments()[0] && fault.EndNs + RecentNs >= Moments()[0]).Reverse();
         var last = run.Faults.Where(fault => fault.StartNs <= First.SeenNs).TakeLast(1).Where(_ => !inForce.Concat(recent).Any());
@@ -85,18 +86,31 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
         // A snapshot or a membership change acts long after its command has ended, so the last one is told whatever has come since.
         var command = run.Faults.Where(fault => fault.Kind is FaultKind.Snapshot or FaultKind.Membership or FaultKind.Transfer)
             .Where(fault => IsBefore(fault) && fault.EndNs + CommandNs >= Moments().Min()).TakeLast(1);
-        foreach (var fault in between.Concat(inForce).Concat(recent).Concat(last).Where(IsBefore).Distinct().Take(MaxFaults).Union(command))
+        return Describe(between.Concat(inForce).Concat(recent).Concat(last).Where(IsBefore).Distinct().Take(MaxFaults).Union(command));
+    }
+
+    /// <summary>A script is short, so its timeline has every restart and snapshot. Its other faults only choose a leader.</summary>
+    private IEnumerable<FaultPeriod> StepsOfOperation() =>
+        run.Faults.Where(fault => IsBefore(fault) && fault.Kind is not (FaultKind.Transfer or FaultKind.Partition or FaultKind.Pause));
+
+    private bool IsBefore(FaultPeriod fault) => fault.StartNs <= First.SeenNs;
+
+    private IEnumerable<(long, string)> Describe(IEnumerable<FaultPeriod> faults)
+    {
+        var nodes = run.Record.Plan.Nodes;
+        foreach (var fault in faults)
         {
-            var length = fault.Kind is FaultKind.Snapshot or FaultKind.Transfer ? "" : $", for {Duration.Of(fault.HealNs - Since(fault))}";
+            var length = fault.Kind is FaultKind.Snapshot or FaultKind.Transfer
+                || fault.F is Fault.Shutdown.Name or Fault.Wipe.Name or Fault.ChangeAddress.Name ? ""
+                : $", for {Duration.Of(fault.HealNs - Since(fault))}";
             yield return (Since(fault), $"{FaultWords.Of(fault, nodes)}{length}{Unsynced(fault)}");
             if (fault.HealNs < First.SeenNs && FaultWords.Heal(fault, nodes) is { } heal)
                 yield return (fault.HealNs, heal);
         }
 
-        bool IsBefore(FaultPeriod fault) => fault.StartNs <= First.SeenNs;
-
         // Nodes crash one after the other, and the last still answers meanwhile.
-        static long Since(FaultPeriod fault) => fault.Kind is FaultKind.Kill or FaultKind.Power ? fault.InForceNs : fault.StartNs;
+        static long Since(FaultPeriod fault) =>
+            fault is { Kind: FaultKind.Kill or FaultKind.Power, F: not Fault.Shutdown.Name } ? fault.InForceNs : fault.StartNs;
     }
 
     private string Unsynced(FaultPeriod fault) =>

@@ -58,7 +58,9 @@ public static class RepeatCommand
     /// <summary>The arguments after <c>run</c>, without quotes.</summary>
     public static IEnumerable<string> Arguments(Plan plan)
     {
-        var usual = new Plan { Seed = plan.Seed };
+        var usual = new Plan { Seed = plan.Seed, Operation = plan.Operation };
+        var nemesis = plan.Nemesis.IsEmpty ? "none"
+            : string.Join(',', plan.Nemesis.SelectMany(name => name == NemesisCatalog.Custom ? plan.CustomFaults ?? [name] : [name]));
         return
             plan.Traits().IsStepped ?
                 RuleArguments(plan, usual with { World = plan.World, Activities = plan.Activities ?? plan.Episodes }) :
@@ -66,14 +68,13 @@ public static class RepeatCommand
             "--seed", Text(plan.Seed),
             .. Unless("--system", plan.System, usual.System),
             .. plan.SystemOptions.Select(option => $"--system-option={option}"),
+            .. Unless("--operation", $"{plan.Operation}", ""),
             "--workload", plan.Workload,
             .. Unless("--consistency", plan.Consistency, usual.Consistency),
             .. Unless("--availability", Text(plan.Availability), Text(usual.Availability)),
             .. Unless("--min-ok", plan.MinOk is { } percent ? Text(percent) : "", ""),
             .. Unless("--queue-guarantees", string.Join(',', plan.QueueGuarantees ?? []), ""),
-            "--nemesis", plan.Nemesis.IsEmpty ? "none" : string.Join(',', plan.Nemesis.SelectMany(
-                name => name == NemesisCatalog.Custom ? plan.CustomFaults ?? [name] : [name])),
-            "--time-limit", Text(plan.TimeLimitSeconds),
+            .. plan.Operation is null ? ["--nemesis", nemesis, "--time-limit", Text(plan.TimeLimitSeconds)] : Array.Empty<string>(),
             .. Unless("--partition-targets", string.Join(',', plan.PartitionTargets), ""),
             .. Unless("--db-node-targets", string.Join(',', plan.NodeTargets), ""),
             .. Unless("--packet-behaviors", string.Join(',', plan.PacketBehaviors), ""),
@@ -88,7 +89,7 @@ public static class RepeatCommand
             .. Unless("--snapshot-threshold", Text(plan.SnapshotThreshold), Text(usual.SnapshotThreshold)),
             .. Unless("--concurrency", Text(plan.Concurrency), Text(PlanDefaults.ClientsPerNode(plan) * plan.Nodes.Length)),
             .. Unless("--name", plan.Name, Plan.UsualName(plan.System, plan.Workload)),
-            .. Unless("--world", plan.World, Plan.UsualWorld(plan.System)),
+            .. Unless("--world", plan.World, plan.Operation is null ? Plan.UsualWorld(plan.System) : WorldCatalog.Netns),
             .. Unless("--username", $"{plan.Username}", ""),
             .. Unless("--ssh-private-key", $"{plan.SshPrivateKey}", ""),
             .. Unless("--ssh-config", $"{plan.SshConfig}", ""),

@@ -93,6 +93,8 @@ internal sealed class LeaderWatch(ICluster cluster, RunJournal journal, RunClock
             if (!_statuses.TryGetValue(node.Node, out var spans))
                 _statuses[node.Node] = spans = new StatusSpanBuilder(node.Node);
             long? applied = node.AppliedIndex == long.MaxValue ? null : node.AppliedIndex;
+            var progress = new NodeProgress(applied, node.SnapshotIndex, askedNs);
+            _observations = _observations with { Progress = _observations.Progress.SetItem(node.Node, progress) };
             if (spans.Add(node.Term, node.IsLeader, applied, askedNs, answeredNs) is not { } ended)
                 continue;
             journal.Reported(ended);

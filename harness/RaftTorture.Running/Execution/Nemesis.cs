@@ -50,6 +50,10 @@ internal sealed class Nemesis(
     private ImmutableArray<FaultKind> _effective = [];
     private volatile ImmutableList<Receipt> _receipts = [];
     private volatile bool _hasFailedStart;
+    private bool _hasSlowStart;
+
+    /// <summary>How long each node may take to shut down. It is added to the time limit of a graceful restart.</summary>
+    public TimeSpan StopTimeout { get; init; }
 
     /// <summary>Whether a node that keeps exiting at its start ends the faults. By default none does.</summary>
     public Func<NodeExit, bool> IsFinding { get; init; } = _ => false;
@@ -64,7 +68,12 @@ internal sealed class Nemesis(
     public IReadOnlyList<Receipt> Receipts => _receipts;
 
     /// <summary>The state of the cluster as the generator sees it, with the faults in force.</summary>
-    public ClusterView View => clusterViewBuilder.View(_inForce) with { Effective = _effective };
+    public ClusterView View => clusterViewBuilder.View(_inForce) with
+    {
+        Effective = _effective,
+        LastReceipt = _receipts.LastOrDefault(),
+        HasSlowStart = _hasSlowStart,
+    };
 
     /// <summary>
     /// After <see cref="HealAllAsync"/>: the nodes that exit whenever they are started with the data that a fault has left.
@@ -181,7 +190,9 @@ internal sealed class Nemesis(
             Cause = faultCause?.Name,
             Step = fault.IsHeal ? null : FaultText.Write(fault),
             Losses = effect.Losses.IsEmpty ? null : [.. effect.Losses.Distinct()],
+            Killed = effect.Killed.IsEmpty ? null : effect.Killed,
         };
+        _hasSlowStart = effect.IsStillStarting;
         _receipts = _receipts.Add(receipt);
         journal.Applied(receipt);
         stopped.Applied(fault, receipt);
@@ -190,7 +201,10 @@ internal sealed class Nemesis(
     /// <summary>A fault that throws does not end the run. Its receipt is unconfirmed.</summary>
     private async Task<FaultEffect> TryApplyAsync(Fault fault)
     {
-        using var deadline = new CancellationTokenSource(TimeLimit);
+        var limit = fault is Fault.RollingRestart rolling ? (TimeLimit + StopTimeout) * rolling.Nodes.Length
+            : fault is Fault.Shutdown ? TimeLimit + StopTimeout
+            : TimeLimit;
+        using var deadline = new CancellationTokenSource(limit);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, WaitsForNodes(fault) ? GiveUp : default);
         try
         {
@@ -199,7 +213,7 @@ internal sealed class Nemesis(
         }
         catch (OperationCanceledException) when (deadline.IsCancellationRequested)
         {
-            return new FaultEffect(false, $"not applied after {TimeLimit.TotalSeconds} s");
+            return new FaultEffect(false, $"not applied after {limit.TotalSeconds} s");
         }
         catch (OperationCanceledException) when (IsGivenUp(fault))
         {
@@ -213,7 +227,7 @@ internal sealed class Nemesis(
 
     private bool IsGivenUp(Fault heal) => GiveUp.IsCancellationRequested && WaitsForNodes(heal);
 
-    private static bool WaitsForNodes(Fault fault) => StartsNodes(fault) || fault is Fault.Grow;
+    private static bool WaitsForNodes(Fault fault) => StartsNodes(fault) || fault is Fault.Grow or Fault.Shutdown or Fault.RollingRestart;
 
     private static bool StartsNodes(Fault fault) => fault is Fault.Start or Fault.RestorePower;
 
@@ -230,6 +244,7 @@ internal sealed class ClusterViewBuilder(ICluster cluster, LeaderWatch leaders, 
         IsLeaderless = leaders.IsLeaderless,
         Primaries = leaders.Primaries,
         Damaged = cluster.DamagedNodes,
+        Down = cluster.DownNodes,
         Observations = leaders.Observations with { Messages = Messages(), Writes = writes.Now, LogLines = nodes.LogLines },
     };
 

@@ -66,5 +66,5 @@ internal sealed class StoppedNodes
         }
     }
 
-    private static bool IsStop(Fault fault) => fault is Fault.Kill or Fault.Pause or Fault.CutPower;
+    private static bool IsStop(Fault fault) => fault is Fault.Kill or Fault.Shutdown or Fault.NodeLoss or Fault.Pause or Fault.CutPower;
 }

@@ -29,6 +29,7 @@ internal sealed class Worker : IAsyncDisposable
     /// <summary>The node of the last successful operation, whose client may hold a message or a lock.</summary>
     private string _servedBy;
     private bool _wasRefused;
+    private int _addressChanges;
 
     /// <param name="number">From 0 to the plan's concurrency - 1. Also selects the home node.</param>
     /// <param name="invoked">Called before an operation is sent.</param>
@@ -65,6 +66,12 @@ internal sealed class Worker : IAsyncDisposable
     /// <returns>Its invocation, its completion, and its outcome.</returns>
     public async Task<CompletedOperation> PerformAsync(Operation operation)
     {
+        if (_addressChanges != _cluster.AddressChanges)
+        {
+            _addressChanges = _cluster.AddressChanges;
+            await CloseClientsAsync(other => _clients[other] is IClientProgram);
+        }
+
         var node = NodeFor(operation);
         var client = ClientOf(node);
         if (client is IClientProgram program)

@@ -86,6 +86,8 @@ public static class NemesisCatalog
 
         IEnumerable<FaultKind> kinds =
             [.. Asked(plan).Select(family => family.Kind), .. Sequences(plan).SelectMany(sequence => sequence.Kinds), .. Trigger.Of(plan).Select(trigger => trigger.Family.Kind)];
+        if (OperationTest.Find(plan.Operation) is { } test)
+            kinds = [.. test.RequiredKinds, .. test.OptionalKinds.Where(kind => WorldCatalog.Has(plan.World, kind))];
         return [.. kinds.Union(ScenarioStep.FaultsOf(plan).Select(fault => fault.Kind))];
     }
 

@@ -21,6 +21,7 @@ public static class NemesisValidation
         .. NemesisCatalog.Sequences(plan).SelectMany(sequence => Problems(sequence, plan)),
         .. plan.Triggers.SelectMany(text => Problems(text, plan)),
         .. ScenarioProblems(plan),
+        .. OperationTest.Problems(plan),
     ];
 
     /// <summary>What the faults of a plan wait for or aim at, although its system does not show it, one line each; empty if there is nothing.</summary>
@@ -78,6 +79,8 @@ public static class NemesisValidation
             yield break;
         foreach (var word in step.Named.Except(plan.Nodes).Where(word => !Roles.IsRole(word)))
             yield return $"names '{word}': choose from leader, follower, followers, all, others, {string.Join(", ", plan.Nodes)}";
+        if (step is ScenarioStep.Inject { Fault: Fault.Shutdown } && plan.Traits().SpeaksMaelstrom)
+            yield return $"is not possible in the {plan.World} world: use kill";
         if (!WorldCatalog.Has(plan.World, kind))
             yield return $"is not possible in the {plan.World} world: use --world {string.Join(" or ", WorldCatalog.With(kind))}";
         if (plan.Availability == 1 && kind.StopsNodes())

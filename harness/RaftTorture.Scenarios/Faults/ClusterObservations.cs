@@ -17,6 +17,9 @@ public sealed record ClusterObservations
     /// <summary>How many entries each answering node was behind the most advanced one at the last poll.</summary>
     public ImmutableArray<LagObserved> Lags { get; init; } = [];
 
+    /// <summary>The last status of each node that has ever reported one.</summary>
+    internal ImmutableDictionary<string, NodeProgress> Progress { get; init; } = ImmutableDictionary<string, NodeProgress>.Empty;
+
     /// <summary>Snapshots that were being sent at the last poll.</summary>
     public ImmutableArray<SnapshotObserved> Snapshots { get; init; } = [];
 
@@ -34,6 +37,9 @@ public sealed record ElectionObserved(string Node, long Term, long AtNs);
 
 /// <summary>The number of entries that another node has committed and this one has not.</summary>
 public sealed record LagObserved(string Node, long Entries, long AtNs);
+
+/// <summary>The applied index and the snapshot index of a node. Each is null if the node did not report it.</summary>
+internal sealed record NodeProgress(long? Applied, long? Snapshot, long AskedNs);
 
 public sealed record SnapshotObserved(string From, string To, long AtNs);
 
@@ -55,7 +61,8 @@ public sealed record ClusterView(string? Leader, ImmutableArray<Fault> InForce)
     public bool IsLeaderless
     {
         get => field || (Leader is not null && InForce.Any(
-            fault => fault is Fault.Kill or Fault.CutPower or Fault.StrikePoint or Fault.Pause && fault.Holds.Contains(Leader)));
+            fault => fault is { Kind: FaultKind.Kill } or Fault.CutPower or Fault.StrikePoint or Fault.Pause
+                && fault.Holds.Contains(Leader)));
         init;
     }
 
@@ -70,6 +77,15 @@ public sealed record ClusterView(string? Leader, ImmutableArray<Fault> InForce)
 
     /// <summary>The observations that triggers can wait for.</summary>
     public ClusterObservations Observations { get; init; } = ClusterObservations.Nothing;
+
+    /// <summary>The nodes whose process has exited, for whatever reason.</summary>
+    internal ImmutableArray<string> Down { get; init; } = [];
+
+    /// <summary>The confirmation of the last fault or heal; null before the first.</summary>
+    internal Receipt? LastReceipt { get; init; }
+
+    /// <summary>Whether the last fault or heal has started a node that runs, but did not become ready in time.</summary>
+    internal bool HasSlowStart { get; init; }
 
     public static readonly ClusterView Nothing = new(null, []);
 }

@@ -54,6 +54,9 @@ public static partial class LoggedError
     /// <summary>Whether an id has only a signal or an exit code, so that all crashes without a message share it.</summary>
     internal static bool IsBareId(string id) => BareId().IsMatch(id);
 
+    /// <summary>Whether an id is that of a crash or a failed restart, and has its message.</summary>
+    internal static bool IsSpecificId(string id) => id.Split('-') is ["crash", ..] or ["no", "restart", not "hangs", ..] && !IsBareId(id);
+
     /// <summary>The id from before ids had a place.</summary>
     internal static string FormerIdOf(NodeFailure failure) => PrefixOf(failure)
         + ((FindLine(failure.Log ?? []) ?? MatchedLine(failure)) is { } line ? Slug(MessageOf(line)) : SlugOfEnd(failure));

@@ -49,6 +49,10 @@ public sealed record Receipt(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Losses { get; init; }
 
+    /// <summary>For a shutdown: the nodes that did not exit in time, and were killed. Null if there were none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Killed { get; init; }
+
     /// <summary>Whether the fault ends by itself, so that there is nothing to heal.</summary>
     public bool IsMomentary() => Kind.IsMomentary() || this is { Kind: FaultKind.Custom, IsHeal: false, HealedBy: null };
 }

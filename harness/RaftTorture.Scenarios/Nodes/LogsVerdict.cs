@@ -93,6 +93,9 @@ public static partial class LogsVerdict
             : new Verdict(Name, Validity.Unknown, "no node logged anything: log-patterns see only standard output and standard error");
     }
 
+    /// <summary>Whether a line reports a panic or a failed assertion, as a runtime prints it.</summary>
+    internal static bool IsPanic(string line) => Failure().IsMatch(line.AsSpan(0, Math.Min(line.Length, MaxSearched)));
+
     /// <summary>The node and time (nanoseconds since the start) of the first line that made a run invalid; null if there is none.</summary>
     public static (string Node, long AtNs)? FirstMatch(Verdict run) =>
         run.Parts.FirstOrDefault(part => part.Checker == Name)?.NodeFailure is { } first ? (first.Node, first.TimeNs) : null;

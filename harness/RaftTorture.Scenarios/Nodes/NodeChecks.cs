@@ -23,8 +23,10 @@ public sealed record NodeChecks
     /// <summary>The checks of <see cref="StatusVerdict"/> that are switched off.</summary>
     public ImmutableArray<string> Skipped { get; init; } = [];
 
-    /// <summary>The ids of the lockstep warnings that count as failures.</summary>
+    /// <summary>The ids of the warnings that count as failures.</summary>
     public ImmutableArray<string> FailOn { get; init; } = [];
+
+    public OperationSettings Operations { get; init; } = new();
 
     /// <summary>The nodes that vote but store no state.</summary>
     public ImmutableArray<string> Witnesses { get; init; } = [];

@@ -32,7 +32,9 @@ public sealed record Plan
 
     public ImmutableArray<string> Nodes
     {
-        get => _nodes ?? (IsFuzz ? PlanDefaults.Nodes[..3] : PlanDefaults.Nodes);
+        get => _nodes ?? (IsFuzz ? PlanDefaults.Nodes[..3]
+            : OperationTest.Find(Operation) is { } test ? PlanDefaults.Nodes[..test.NodeCount]
+            : PlanDefaults.Nodes);
         init => _nodes = value;
     }
 
@@ -156,6 +158,9 @@ public sealed record Plan
     /// </summary>
     public ImmutableArray<string> Scenario { get; init; } = [];
 
+    /// <summary>The operation test that replaces the nemesis, such as <c>upgrade</c>; null for none.</summary>
+    public string? Operation { get; init; }
+
     /// <summary>In the <c>lockstep</c> world, the rules of Raft to test; null for all.</summary>
     public ImmutableArray<string>? Rules { get; init; }
 
@@ -229,6 +234,8 @@ public sealed record Plan
     internal ImmutableArray<string> MomentaryFaults { get; init; } = [];
 
     internal bool IsFuzz => Activities is not null || Episodes is not null;
+
+    internal bool IsScripted => !Scenario.IsEmpty || Operation is not null;
 
     internal bool IsPaced => Nemesis.Contains(PlanDefaults.Paced);
 

@@ -26,7 +26,7 @@ public static class PlanDefaults
     internal static readonly ImmutableArray<string> Nodes = ["n1", "n2", "n3", "n4", "n5"];
 
     /// <summary>Eight clients leave some free while others hang in requests to a leader that was cut off.</summary>
-    public static int ClientsPerNode(Plan plan) => plan.IsPaced || !plan.Scenario.IsEmpty ? 8 : 1;
+    public static int ClientsPerNode(Plan plan) => plan.IsPaced || plan.IsScripted ? 8 : 1;
 
     /// <summary>With its start and its last trials, a test of all rules then takes five minutes at most, and fuzzing three.</summary>
     internal static double TimeLimitSeconds(Plan plan) => !plan.Traits().IsStepped ? 60 : plan.IsFuzz ? 175 : 290;
@@ -36,7 +36,7 @@ public static class PlanDefaults
         plan.Traits() is { SpeaksMaelstrom: true } or { IsStepped: true } || LimitsKeys(plan) ? Register : Mixed;
 
     internal static ImmutableArray<string> Nemesis(Plan plan) =>
-        !plan.Scenario.IsEmpty || plan.Traits().IsStepped ? [] : ReasonsForRandom(plan).Any() ? RandomFamilies(plan) : [Paced];
+        plan.IsScripted || plan.Traits().IsStepped ? [] : ReasonsForRandom(plan).Any() ? RandomFamilies(plan) : [Paced];
 
     /// <summary>A recorded plan or command names its workload, and its nemesis with the families that <c>paced</c> had.</summary>
     internal static int? Revision(Plan plan)
@@ -50,7 +50,7 @@ public static class PlanDefaults
     {
         if (plan.Traits() is { SpeaksMaelstrom: true } or { IsStepped: true })
             yield break;
-        if (!plan.Has.Nemesis && plan.Scenario.IsEmpty && ReasonsForRandom(plan).ToArray() is [_, ..] reasons)
+        if (!plan.Has.Nemesis && !plan.IsScripted && ReasonsForRandom(plan).ToArray() is [_, ..] reasons)
             yield return $"using the random schedule ({string.Join(',', plan.Nemesis)}) because of {string.Join(" and ", reasons)}: "
                 + $"without that, the run gets the default schedule, {Paced}, which finds more bugs";
         if (plan is { IsPaced: true, Revision: null })

@@ -41,7 +41,7 @@ public static class WorldCatalog
             RunsSideBySide = true,
         },
         new(Netns, AllKinds) { NeedsNamespaces = true, RunsTwoVersions = true, RunsSideBySide = true },
-        new(Docker, AllKinds.Remove(FaultKind.Point)) { HasContainers = true },
+        new(Docker, AllKinds.Remove(FaultKind.Point)) { HasContainers = true, RunsTwoVersions = true },
         new(Ssh, AllKinds.Remove(FaultKind.Point)) { HasRemoteHosts = true },
         new(Maelstrom, [FaultKind.Partition, FaultKind.Kill, FaultKind.Pause, FaultKind.Packet]) { SpeaksMaelstrom = true },
         new(Lockstep, []) { IsStepped = true, NeedsNamespaces = true, HasPackets = false },

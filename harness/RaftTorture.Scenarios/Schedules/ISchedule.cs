@@ -45,4 +45,7 @@ public sealed record ScheduleRun(IGenerator<Operation> Load, IGenerator<Fault> F
 
     /// <summary>How the replicas are examined at the end; null if they are not.</summary>
     public ReplicaExam? Exam { get; init; }
+
+    /// <summary>The result of an operation test's script; null until that has ended, and for any other schedule.</summary>
+    internal Func<Verdict?> ScriptResult { get; init; } = () => null;
 }

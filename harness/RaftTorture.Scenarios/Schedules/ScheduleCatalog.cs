@@ -13,7 +13,10 @@ namespace RaftTorture.Scenarios.Schedules;
 public static class ScheduleCatalog
 {
     public static IGeneratedSchedule Create(Plan plan) =>
-        !plan.Scenario.IsEmpty ? new ScenarioSchedule(plan) : plan.IsPaced ? new PacedSchedule(plan) : new RandomSchedule(plan);
+        OperationTest.Find(plan.Operation) is { } test ? new OperationSchedule(plan, test)
+        : !plan.Scenario.IsEmpty ? new ScenarioSchedule(plan)
+        : plan.IsPaced ? new PacedSchedule(plan)
+        : new RandomSchedule(plan);
 }
 
 /// <summary>Families, sequences and triggers, each at random times of its own, beside a load that does not depend on them.</summary>

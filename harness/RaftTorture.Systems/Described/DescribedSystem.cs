@@ -30,7 +30,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     private static readonly ImmutableSortedDictionary<string, string> Backtraces =
         ImmutableSortedDictionary<string, string>.Empty.Add("RUST_BACKTRACE", "1").Add("RUST_LIB_BACKTRACE", "0");
 
-    private readonly ConcurrentDictionary<string, RoleQuery> _roles = new();
+    private readonly ConcurrentDictionary<(string Node, IPAddress Address), RoleQuery> _roles = new();
     private readonly ClientErrorOutput _clientErrorOutput = new();
     private readonly DescriptionMonitor _monitor = new();
     private readonly SpaceShortage _space = new();
@@ -129,6 +129,9 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         target.Leader is not null || target.ClientTellsLeader || LogsStatus || Hooks?.ObserveAsync is not null;
 
     public bool LogsStatus => _loggedLeader is not null;
+
+    public bool UsesHostNames => !target.Peer.Uses("ip") && TargetYaml.ExampleWords(target) is var words
+        && words["peers"].Contains(words["node"], StringComparison.Ordinal);
 
     public bool MakesGrpcCalls => !target.GrpcRequests.IsEmpty;
 
@@ -267,11 +270,11 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
     public string? WhyNoStatus(NodeEndpoint endpoint) => target.LeaderLines is { } lines
         ? $"it has logged no line that matches '{lines.Leads}': check 'log-line', and that the node flushes its output"
-        : WhyStatusIsLate(endpoint) ?? _roles.GetValueOrDefault(endpoint.Node)?.WhyNone ?? WhyNoRole(endpoint);
+        : WhyStatusIsLate(endpoint) ?? _roles.GetValueOrDefault((endpoint.Node, endpoint.Address))?.WhyNone ?? WhyNoRole(endpoint);
 
     public string? WhyStatusIsLate(NodeEndpoint endpoint) =>
         _statusPages.HasTimedOut(endpoint.Node) ? $"its status took longer than the limit of {PageLimit.TotalSeconds} s"
-        : _roles.GetValueOrDefault(endpoint.Node) is { HasTimedOut: true } role
+        : _roles.GetValueOrDefault((endpoint.Node, endpoint.Address)) is { HasTimedOut: true } role
             ? $"its client program took longer than the limit of {role.Limit.TotalSeconds} s to answer {ClientProgramProtocol.Role}"
         : null;
 
@@ -541,7 +544,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     /// <summary>The path of a program is relative to the directory of the harness, wherever the node starts.</summary>
     private static string Located(string program) => program.Contains('/') && File.Exists(program) ? Path.GetFullPath(program) : program;
 
-    private RoleQuery QueryOf(NodeEndpoint endpoint) => _roles.GetOrAdd(endpoint.Node, _ => RoleQueryOf(endpoint));
+    private RoleQuery QueryOf(NodeEndpoint endpoint) => _roles.GetOrAdd((endpoint.Node, endpoint.Address), _ => RoleQueryOf(endpoint));
 
     private RoleQuery RoleQueryOf(NodeEndpoint endpoint) =>
         new([.. NodeWords.Fill(target.Client, target, endpoint, _all ?? [endpoint], ("process", "status"))],

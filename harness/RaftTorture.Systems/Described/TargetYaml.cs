@@ -5,6 +5,7 @@ using RaftTorture.Running.Files;
 using RaftTorture.Running.TestData;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
+using RaftTorture.Scenarios.Operations;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using YamlDotNet.RepresentationModel;
@@ -23,7 +24,7 @@ internal static class TargetYaml
         "local-read", "install", "version-command", "workloads", "config-files", "faults", "checkers", "capture-messages",
         "proto", "proto-path",
         "user", "data", "compose", "peer-separator", "max-value-bytes", "status-checks", "expected", "fail-on", "wall-clocks",
-        "disk-size-mib", "witnesses",
+        "disk-size-mib", "witnesses", "operations",
     ];
 
     /// <summary>xfs needs 300 MiB, and formatting a terabyte takes too long for a test.</summary>
@@ -221,12 +222,14 @@ internal static class TargetYaml
         ];
         var status = fields.Fields("status-checks")?.Only(names);
         var isDurable = fields.Boolean("durable") ?? true;
-        string[] warnings = [.. Lockstep.ClusterChecks.All.Where(check => check.IsWarning).Select(check => check.Id)];
+        string[] warnings =
+            [.. Lockstep.ClusterChecks.All.Where(check => check.IsWarning).Select(check => check.Id), .. OperationVerdict.WarningIds];
         return new NodeChecks
         {
             FailOn = fields.Texts("fail-on").Except(warnings).FirstOrDefault() is { } unknown
                 ? throw fields.Refusal("fail-on", $"has '{unknown}', which is not a warning: choose from {string.Join(", ", warnings)}")
                 : fields.Texts("fail-on"),
+            Operations = OperationsOf(fields.Fields("operations")?.Only("stop-signal", "stop-timeout-seconds", "downgrade")),
             Witnesses = fields.Texts("witnesses"),
             SynchronizesWallClocks = fields.Choice("wall-clocks", "independent", "synchronized") == "synchronized",
             CapturesMessages = fields.Boolean("capture-messages") ?? true,
@@ -235,6 +238,20 @@ internal static class TargetYaml
             Fail = PatternsOf(patterns, "fail"),
             Ignore = PatternsOf(patterns, "ignore"),
             Bounds = (bounds?.Names ?? []).ToImmutableSortedDictionary(name => name, name => bounds!.Number(name)!.Value),
+        };
+    }
+
+    private static OperationSettings OperationsOf(YamlFieldReader? fields)
+    {
+        const int maxSeconds = 3600;
+        var defaults = new OperationSettings();
+        return new()
+        {
+            StopSignal = fields?.Choice("stop-signal", [.. OperationSettings.StopSignals]) ?? defaults.StopSignal,
+            StopTimeoutSeconds = fields?.Number("stop-timeout-seconds") is < 1 or > maxSeconds
+                ? throw fields.Refusal("stop-timeout-seconds", $"must be from 1 to {maxSeconds}")
+                : fields?.Number("stop-timeout-seconds") ?? defaults.StopTimeoutSeconds,
+            Downgrade = fields?.Boolean("downgrade") ?? defaults.Downgrade,
         };
     }
 

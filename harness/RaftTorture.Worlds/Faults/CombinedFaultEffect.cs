@@ -28,6 +28,7 @@ internal static class CombinedFaultEffect
         {
             TookMs = effects.Max(effect => effect.TookMs),
             ExitsAtStart = [.. effects.SelectMany(effect => effect.ExitsAtStart)],
+            Killed = [.. effects.SelectMany(effect => effect.Killed)],
             IsStillStarting = effects.Any(effect => effect.IsStillStarting),
         };
     }

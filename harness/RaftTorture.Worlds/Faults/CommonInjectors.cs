@@ -23,10 +23,13 @@ internal static class CommonInjectors
 
     public static IInjector Kill(InjectorContext context)
     {
-        var kills = new KillInjector(context.Starter);
+        var (kills, losses) = (new KillInjector(context.Starter), new NodeLossInjector(context.World));
         return new Family(FaultKind.Kill, (fault, cancellation) => fault switch
         {
             Fault.Kill kill => KillInjector.KillAsync(context.Named(kill.Nodes), cancellation),
+            Fault.Shutdown shutdown =>
+                CombinedFaultEffect.OfAllAsync(context.Named(shutdown.Nodes), node => context.Shutdowns.StopAsync(node, cancellation)),
+            Fault.NodeLoss loss => losses.ApplyAsync(loss, context.Named(loss.Node), cancellation),
             Fault.Start start => kills.StartAsync(context.Named(start.Nodes), cancellation),
             _ => throw new UnreachableException($"{fault}"),
         });

@@ -7,10 +7,11 @@ using RaftTorture.Scenarios.Faults;
 namespace RaftTorture.Worlds.Faults;
 
 /// <summary>Restarts nodes: repeatedly and all at once, as after a bad deployment, or one after the other, as in a rolling upgrade.</summary>
-internal sealed class RestartInjector(IKernel kernel, IReadOnlyDictionary<string, IWorldNode> nodes, IStarter starter) : IInjector
+internal sealed class RestartInjector(
+    IKernel kernel, IReadOnlyDictionary<string, IWorldNode> nodes, IStarter starter, ShutdownInjector shutdowns) : IInjector
 {
     private readonly RepeatedRestarts _repeated = new(starter);
-    private readonly RollingRestarts _rolling = new(kernel, starter);
+    private readonly RollingRestarts _rolling = new(kernel, starter, shutdowns);
 
     public FaultKind Kind => FaultKind.Restart;
 
@@ -68,11 +69,8 @@ internal sealed class RepeatedRestarts(IStarter starter)
 
 /// <summary>Restarts nodes one after the other, optionally with another version. The next node follows only when the previous one is ready.</summary>
 /// <remarks>The receipt is a new process for each node, and the program that it runs according to the kernel.</remarks>
-internal sealed class RollingRestarts(IKernel kernel, IStarter starter)
+internal sealed class RollingRestarts(IKernel kernel, IStarter starter, ShutdownInjector shutdowns)
 {
-    /// <summary>Nodes that watch their parent process ignore SIGTERM, so this time often passes in full.</summary>
-    private static readonly TimeSpan TerminationPatience = TimeSpan.FromSeconds(1);
-
     public async Task<FaultEffect> RollAsync(IReadOnlyList<IWorldNode> nodes, NodeVersion version, CancellationToken cancellation)
     {
         var seen = new List<FaultEffect>();
@@ -85,50 +83,44 @@ internal sealed class RollingRestarts(IKernel kernel, IStarter starter)
 
         return new FaultEffect(
             seen.Count > 0 && seen.Count == nodes.Count && seen[^1].Confirmed,
-            seen.Count > 0 ? string.Join("; ", seen.Select(each => each.Evidence)) : "no node was named");
+            seen.Count > 0 ? string.Join("; ", seen.Select(each => each.Evidence)) : "no node was named")
+        {
+            Killed = [.. seen.SelectMany(each => each.Killed)],
+            IsStillStarting = seen.Exists(each => each.IsStillStarting),
+        };
     }
 
     private async Task<FaultEffect> RestartAsync(IWorldNode node, NodeVersion version, CancellationToken cancellation)
     {
-        if (node.Process is not { IsAlive: true } before)
-            return new FaultEffect(false, $"{node.Id} is down, so it cannot be restarted");
-        if (!await before.TryExpectEndAsync(kernel.For(node.Id), cancellation))
-            return new FaultEffect(false, $"{node.Id} (pid {before.Pid}) had ended before the restart");
-        var old = await kernel.For(node.Id).AskAsync(new ReadProgram(before.ServerPid), cancellation);
-        if (await EndAsync(node, before, cancellation) is not { } end)
-            return new FaultEffect(false, $"{node.Id} (pid {before.Pid}) is still running after SIGTERM and SIGKILL");
         var mustDiffer = IsChange(node, version);
-        await starter.LaunchAsync(node, new StartHow(IsOtherVersion: version switch
+        var old = mustDiffer && node.Process is { IsAlive: true } ? await ReadProgramAsync(node, cancellation) : null;
+        var stop = await shutdowns.StopAsync(node, cancellation);
+        if (!stop.Confirmed)
+            return stop;
+
+        try
         {
-            NodeVersion.Other => true,
-            NodeVersion.First => false,
-            _ => null,
-        }), cancellation);
-        var took = await starter.RecoverAsync(node, cancellation);
-        var process = node.Process ?? throw new UnreachableException();
-        var now = await kernel.For(node.Id).AskAsync(new ReadProgram(process.ServerPid), cancellation);
-        return new FaultEffect(
-            process.Pid != before.Pid && (!mustDiffer || now != old),
-            $"{node.Id} (pid {before.Pid}, {old}) {end}; pid {process.Pid} runs {now}{Words(version, mustDiffer, now == old)}, ready after {took.TotalMilliseconds:0} ms");
+            var how = new StartHow(IsOtherVersion: version == NodeVersion.Same ? null : version == NodeVersion.Other);
+            await starter.LaunchAsync(node, how, cancellation);
+            var took = await starter.RecoverAsync(node, cancellation);
+            var now = await ReadProgramAsync(node, cancellation);
+            var remark = now == old ? ", which is the same" : !mustDiffer && version != NodeVersion.Same ? ", which it already ran" : "";
+            var start = $"pid {node.Process!.Pid} runs {now}{remark}, ready after {took.TotalMilliseconds:0} ms";
+            return stop with { Confirmed = now != old, Evidence = $"{stop.Evidence}{(old is null ? "" : $"; it ran {old}")}; {start}" };
+        }
+        catch (ClusterException failed)
+        {
+            return stop with { Confirmed = false, Evidence = failed.Message, IsStillStarting = failed.IsStillStarting };
+        }
     }
 
-    /// <returns>How the process ended, or null if it did not.</returns>
-    private static async Task<string?> EndAsync(IWorldNode node, IWorldProcess process, CancellationToken cancellation)
+    /// <summary>Describes what a node runs. The descriptions of two versions differ.</summary>
+    private async Task<string> ReadProgramAsync(IWorldNode node, CancellationToken cancellation)
     {
-        await node.SendAsync(Signal.Terminate, cancellation);
-        await Task.WhenAny(process.Ended, Task.Delay(TerminationPatience, cancellation));
-        if (!process.IsAlive)
-            return $"ended with code {await process.Ended} at SIGTERM";
-        return await KillInjector.KillAsync([node], cancellation) is { Confirmed: true } ? "ignored SIGTERM and was killed" : null;
+        var process = node.Process!;
+        var program = await kernel.For(node.Id).AskAsync(new ReadProgram(process.ServerPid, node.Endpoint.DataDirectory), cancellation);
+        return process.ImageId is { } image ? $"{program} in image {image}" : $"{program}";
     }
-
-    /// <summary>Upgrading a node that already has the version is only a restart. The evidence says so.</summary>
-    private static string Words(NodeVersion version, bool mustDiffer, bool isSame) => (mustDiffer, isSame) switch
-    {
-        (true, true) => ", which is the same",
-        (false, true) when version != NodeVersion.Same => ", which it already ran",
-        _ => "",
-    };
 
     /// <summary>Whether the node must run another program than before.</summary>
     private static bool IsChange(IWorldNode node, NodeVersion version) => version switch

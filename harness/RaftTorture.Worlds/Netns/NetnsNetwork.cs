@@ -48,9 +48,10 @@ internal sealed class NetnsNetwork(IKernel kernel, IReadOnlyList<string> nodes) 
     private static readonly IPAddress BridgeAddress = IPAddress.Parse($"{Subnet}.1");
 
     private readonly Dictionary<string, TemporaryNetNamespace> _namespaces = [];
+    private readonly Dictionary<int, IPAddress> _changedAddresses = [];
     private bool _isWhole;
 
-    public IPAddress AddressOf(int index) => IPAddress.Parse($"{Subnet}.{FirstAddress + index}");
+    public IPAddress AddressOf(int index) => _changedAddresses.GetValueOrDefault(index) ?? IPAddress.Parse($"{Subnet}.{FirstAddress + index}");
 
     public string NamespaceOf(string node) => _namespaces[node].Path;
 
@@ -59,9 +60,22 @@ internal sealed class NetnsNetwork(IKernel kernel, IReadOnlyList<string> nodes) 
         foreach (var node in nodes)
             _namespaces[node] = new TemporaryNetNamespace();
         await IpAsync("ip", [], [.. BridgeLines(), .. nodes.SelectMany(LinkLines)], cancellation);
-        await Task.WhenAll(nodes.Select((node, index) =>
-            IpAsync("nsenter", [$"--net={NamespaceOf(node)}", "ip"], NodeLines(index), cancellation)));
+        await Task.WhenAll(nodes.Select((node, index) => IpInAsync(node, NodeLines(index), cancellation)));
         _isWhole = true;
+    }
+
+    /// <summary>Replaces the address of a node by an unused one below those of the nodes. The old one becomes unreachable.</summary>
+    public async Task<IPAddress> ChangeAddressAsync(int index, CancellationToken cancellation)
+    {
+        var old = AddressOf(index);
+        var fresh = _changedAddresses[index] = Enumerable.Range(2, FirstAddress - 2).Select(host => IPAddress.Parse($"{Subnet}.{host}"))
+            .First(address => !_changedAddresses.ContainsValue(address));
+        await IpAsync("ip", [], Neighbours(Bridge), cancellation);
+        await Task.WhenAll(nodes.Select((node, each) =>
+            IpInAsync(node, each == index ? [$"addr del {old}/24 dev eth0", .. NodeLines(index)] : Neighbours("eth0"), cancellation)));
+        return fresh;
+
+        string[] Neighbours(string device) => [$"neigh del {old} dev {device}", StaticArp.Entry(device, fresh)];
     }
 
     public async Task RemoveAsync()
@@ -104,6 +118,9 @@ internal sealed class NetnsNetwork(IKernel kernel, IReadOnlyList<string> nodes) 
     ];
 
     private static string PortOf(int index) => string.Create(CultureInfo.InvariantCulture, $"rt-v{index + 1}");
+
+    private Task<string> IpInAsync(string node, string[] lines, CancellationToken cancellation) =>
+        IpAsync("nsenter", [$"--net={NamespaceOf(node)}", "ip"], lines, cancellation);
 
     private Task<string> IpAsync(string program, string[] before, IReadOnlyList<string> lines, CancellationToken cancellation) =>
         kernel.DemandAsync(program, [.. before, "-batch", "-"], Joined(lines), cancellation);

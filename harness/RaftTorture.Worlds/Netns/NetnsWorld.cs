@@ -33,6 +33,8 @@ internal sealed class NetnsWorld : IWorld
     private readonly Dictionary<string, INodeDisk> _disks = [];
     private readonly ConcurrentBag<WorldProcess> _processes = [];
     private readonly ConcurrentQueue<string> _notices = new();
+    private volatile HostNames? _hostNames;
+    private volatile int _addressChanges;
 
     public NetnsWorld(NetnsOptions options)
     {
@@ -47,6 +49,8 @@ internal sealed class NetnsWorld : IWorld
     public IReadOnlyList<NodeEndpoint> Endpoints { get; }
 
     public ISteppedWorld? Steps => _network as ISteppedWorld;
+
+    public int AddressChanges => _addressChanges;
 
     public IReadOnlyList<string> Notices => [.. _notices];
 
@@ -83,8 +87,7 @@ internal sealed class NetnsWorld : IWorld
             _disks[node] = _options.HasOwnDisks ? await MakeDiskAsync(node, cancellation) : MakeDirectory(DataOf(node));
         if (_options.Faketime is not null)
             await HideSharedMemoryAsync(cancellation);
-        if (_options.ResolvesNames)
-            _launcher.Prepare(SetHostNames);
+        _launcher.Prepare(SetHostNames);
         await _network.MakeAsync(cancellation);
     }
 
@@ -96,6 +99,8 @@ internal sealed class NetnsWorld : IWorld
     {
         var place = _network.NamespaceOf(node.Node);
         await _disks[node.Node].OpenAsync(cancellation);
+        if (_addressChanges > 0)
+            _hostNames!.Update(node.Node, node.Address);
         launch = WithFaketime(node.Node, launch);
         var (copy, program) = _images?.CreateCommand(node.Node, launch, _network.Environment)
             ?? ([], [.. isOtherVersion ? _options.OtherProgram ?? throw NoOther() : launch.InstalledProgram, .. launch.Arguments]);
@@ -114,6 +119,19 @@ internal sealed class NetnsWorld : IWorld
         if (_options.CountsMemory)
             await JoinGroupAsync(process, node.Node, cancellation);
         return process;
+    }
+
+    /// <remarks>It is confirmed by the hosts file that the other nodes see. The node's next start confirms the new address.</remarks>
+    public async Task<FaultEffect> ChangeAddressAsync(NodeEndpoint node, CancellationToken cancellation)
+    {
+        if (_hostNames is null || _network is not NetnsNetwork bridge)
+            return new(false, "the nodes have no hosts file of their own");
+        var old = node.Address;
+        _hostNames.Update(node.Node, address: null);
+        node.MoveTo(await bridge.ChangeAddressAsync(_options.Nodes.IndexOf(node.Node), cancellation));
+        _addressChanges++;
+        var isGone = !_processes.Any(peer => peer.IsAlive && HostNames.Resolves(peer.Pid, node.Node));
+        return new(isGone, $"its address changed from {old} to {node.Address}, and its name {(isGone ? "no longer" : "still")} resolves");
     }
 
     public INodeDisk DiskOf(NodeEndpoint node) => _disks[node.Node];
@@ -142,6 +160,7 @@ internal sealed class NetnsWorld : IWorld
         {
             _network.Dispose();
             _launcher.Dispose();
+            _hostNames?.Dispose();
         }
     }
 
@@ -157,7 +176,7 @@ internal sealed class NetnsWorld : IWorld
     {
         try
         {
-            HostNames.SetForThisThread(Endpoints.ToDictionary(endpoint => endpoint.Node, endpoint => endpoint.Address));
+            _hostNames = HostNames.SetForThisThread(Endpoints.ToDictionary(endpoint => endpoint.Node, endpoint => endpoint.Address));
         }
         catch (KernelException refused)
         {
@@ -253,9 +272,6 @@ internal sealed record NetnsOptions
     public bool HasOwnDisks { get; init; }
 
     public int DiskSizeMib { get; init; } = Systems.SystemFactory.DefaultDiskSizeMib;
-
-    /// <summary>Whether nodes can use each other's names as host names.</summary>
-    public bool ResolvesNames { get; init; }
 
     /// <summary>The images in which nodes run; null if they run in this machine's files.</summary>
     public ExportedContainers? Containers { get; init; }

@@ -55,4 +55,9 @@ internal interface INodeProcess
 
     /// <summary>Whether the harness has paused it.</summary>
     bool IsPaused { get; set; }
+
+    /// <summary>Called before the stop signal. Until the timeout, a server may outlive the script that has started it.</summary>
+    void BeginShutdown(Task timeout)
+    {
+    }
 }

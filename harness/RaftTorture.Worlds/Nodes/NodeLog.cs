@@ -64,7 +64,7 @@ internal sealed partial class NodeLog : IDisposable
     public Action<string>? Echo { get; init; }
 
     /// <summary>Whether the node may fail now, so that a line does not count against it.</summary>
-    public Func<bool> IsExcused { get; init; } = () => false;
+    public Func<string, bool> IsExcused { get; init; } = _ => false;
 
     /// <summary>The number of lines so far.</summary>
     public int Count => Volatile.Read(ref _lines);
@@ -242,7 +242,7 @@ internal sealed partial class NodeLog : IDisposable
     {
         _file.WriteLine(line.Replace('\r', ' ')); // A reader would count two lines.
         _lines++;
-        if (IsExcused())
+        if (IsExcused(line))
             Excuse(_lines, _lines);
         if (_lines > 1 && Stopwatch.GetElapsedTime(_notedAt) < NoteInterval)
             return;

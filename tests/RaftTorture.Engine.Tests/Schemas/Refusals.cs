@@ -28,6 +28,6 @@ internal static partial class Refusals
         ? NameList().Match(line).Groups["names"].Value.Split(", ", StringSplitOptions.RemoveEmptyEntries)
         : [];
 
-    [GeneratedRegex($"(one of|choose from|there are) (?<names>[a-z0-9, -]+?)(, not {Nonsense})?$")]
+    [GeneratedRegex($"(one of|choose from|there are) (?<names>[A-Za-z0-9, -]+?)(, not {Nonsense})?$")]
     private static partial Regex NameList();
 }

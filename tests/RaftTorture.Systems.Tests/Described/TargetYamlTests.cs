@@ -107,6 +107,8 @@ public sealed class TargetYamlTests
     [TestCase("log-patterns: {fail: ['(a)\\1']}", "line 7: fail has an unusable pattern: '(a)\\1' is not a regular expression without")]
     [TestCase("log-patterns: {ignore: ''}", "line 7: ignore has an unusable pattern: an empty one matches every line")]
     [TestCase("fail-on: [dead-link]", "line 7: fail-on has 'dead-link', which is not a warning")]
+    [TestCase("operations: {stop-signal: SIGKILL}", "line 7: stop-signal")]
+    [TestCase("operations: {stop-timeout-seconds: 0}", "line 7: stop-timeout-seconds")]
     [TestCase("wall-clocks: same", "line 7: wall-clocks")]
     [TestCase("disk-size-mib: 100", "line 7: disk-size-mib")]
     [TestCase("resources: {memory-mb: 9}", "line 7: resources has no 'memory-mb': did you mean memory-mib?")]

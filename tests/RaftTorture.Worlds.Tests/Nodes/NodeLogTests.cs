@@ -31,7 +31,7 @@ public sealed class NodeLogTests
     {
         using var directory = new TemporaryDirectory();
         var (file, isExcused) = (Path.Combine(directory.Path, "node.log"), false);
-        using (var log = new NodeLog(file) { IsExcused = () => isExcused })
+        using (var log = new NodeLog(file) { IsExcused = _ => isExcused })
         {
             foreach (var line in new[] { "one\rline", "disk broken", $"{NodeLog.EndOf}7 ended with code 2", "back" })
             {

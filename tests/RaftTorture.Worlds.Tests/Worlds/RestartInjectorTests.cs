@@ -73,7 +73,8 @@ public sealed class RestartInjectorTests
     {
         var node = new PaperNode(); // which has no process at all, and does not know it yet
         await using var kernel = new OwnKernel();
-        var rolling = await new RollingRestarts(kernel, node).RollAsync([node], NodeVersion.Same, CancellationToken.None);
+        var rolling = await new RollingRestarts(kernel, node, new(kernel, new()))
+            .RollAsync([node], NodeVersion.Same, CancellationToken.None);
         Assert.That((rolling.Confirmed, node.Process.IsEndExpected), Is.EqualTo((false, false)), rolling.Evidence);
     }
 
@@ -90,7 +91,8 @@ public sealed class RestartInjectorTests
     private static async Task<Running.Clusters.FaultEffect> ApplyAsync(LoneNode node, Fault fault)
     {
         await using var kernel = new OwnKernel();
-        var effect = await new RestartInjector(kernel, node.Alone, node).ApplyAsync(fault, CancellationToken.None);
+        var effect = await new RestartInjector(kernel, node.Alone, node, new(kernel, new() { StopTimeoutSeconds = 1 }))
+            .ApplyAsync(fault, CancellationToken.None);
         TestContext.Out.WriteLine(effect.Evidence);
         return effect;
     }

@@ -140,7 +140,7 @@ public static class ScenarioSentence
         {
             ScenarioStep.Inject inject => Describe(inject.Fault, Name),
             ScenarioStep.Heal { Name: "partition" } => "heal the partition",
-            ScenarioStep.Heal { Name: "kill" } => "restart",
+            ScenarioStep.Heal { Name: "kill" or Fault.Shutdown.Name } => "restart",
             ScenarioStep.Heal { Name: "pause" } => "resume",
             ScenarioStep.Heal { Name: { } name } => $"heal the {name} fault",
             ScenarioStep.WaitForLeader => "wait for a new leader",

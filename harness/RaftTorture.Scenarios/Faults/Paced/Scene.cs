@@ -22,7 +22,7 @@ internal sealed partial class Scene(Plan plan, PacedLoad load, ClusterTraits tra
 
     private const long DefaultPollNs = 100 * MillisecondNs;
 
-    private readonly ImmutableArray<FaultKind> _kinds = NemesisCatalog.Kinds(plan);
+    private readonly ImmutableArray<FaultKind> _kinds = NemesisCatalog.Kinds(plan).RemoveRange(traits.MissingKinds);
     private readonly List<long> _electionsNs = [];
     private readonly List<Attempt> _attempts = [];
     private readonly HashSet<string> _electedInSituation = [];
@@ -209,4 +209,10 @@ public sealed record ClusterTraits(bool ReportsLeader, int? Voters = null)
 
     /// <summary>Whether <see cref="ReportsLeader"/> is only a guess from the answers. It aims faults, and shortens no time limit.</summary>
     public bool IsLeaderInferred { get; init; }
+
+    /// <summary>The faults that an operation test would use, but that the machine or the system lacks.</summary>
+    internal ImmutableArray<FaultKind> MissingKinds { get; init; } = [];
+
+    /// <summary>The nodes that vote but store no state.</summary>
+    internal ImmutableArray<string> Witnesses { get; init; } = [];
 }

@@ -76,6 +76,7 @@ status-checks: {one-leader: false, rising-terms: false, rising-applied: false, s
 witnesses: [n3]
 fail-on: [dead-connection]
 capture-messages: false
+operations: {stop-signal: SIGINT, stop-timeout-seconds: 30, downgrade: true}
 wall-clocks: synchronized
 disk-size-mib: 1024
 expected: {findings: {durable-vote: ticket 17}, gaps: {old-vote: pre-votes}}

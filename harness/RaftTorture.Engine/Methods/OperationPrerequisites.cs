@@ -1,0 +1,34 @@
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Systems;
+
+namespace RaftTorture.Engine.Methods;
+
+/// <summary>Finds what a system or a world lacks for an operation test, before any node is started.</summary>
+internal static class OperationPrerequisites
+{
+    /// <summary>Says what is missing, and how to supply it; null if nothing is, or if the plan has no operation.</summary>
+    /// <param name="system">Null for the reference system.</param>
+    public static string? WhyMissing(Plan plan, SystemFactory? system)
+    {
+        if (OperationTest.Find(plan.Operation) is not { } test)
+            return null;
+        var (isDurable, usesNames) = system?.Ask(plan, made => (made.IsDurable, made.UsesHostNames)) ?? (true, false);
+        if (!isDurable)
+            return "the system keeps no data across a restart ('durable: false')";
+        if (test.ChangesVersion && system?.Other is null && !plan.HasOtherVersion)
+        {
+            return system is null ? "only one version is named: use `run --operation` with --other-node-binary"
+                : $"only one version is named: name two, as in {Path.GetFileName(system.Name)}@OLD,NEW";
+        }
+
+        if (test == OperationTest.NewAddress && !usesNames)
+            return "members are known by address: if they can use host names, write {node} for {ip} under 'peer' in a target file";
+        if (test == OperationTest.NewAddress && plan.World != WorldCatalog.Netns)
+            return $"addresses are fixed in the {plan.World} world: use --world {WorldCatalog.Netns}";
+        if (test == OperationTest.SingleNode && system?.ComposeNodes is { Length: > 1 })
+            return "the Compose file starts several nodes: name an 'image' in the target file";
+        if (test == OperationTest.GracefulRestart && system is null && plan.World == WorldCatalog.Local)
+            return $"the reference node ignores SIGTERM in the {plan.World} world: use --world {WorldCatalog.Netns}";
+        return null;
+    }
+}

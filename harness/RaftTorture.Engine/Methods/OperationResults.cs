@@ -1,0 +1,57 @@
+using RaftTorture.Campaigns;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Engine.Jobs;
+using RaftTorture.Lockstep;
+using RaftTorture.Reporting.Summaries;
+using RaftTorture.Reporting.Violations;
+using RaftTorture.Scenarios.Operations;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Engine.Methods;
+
+/// <summary>Creates the result of an operation test in a validation. Its ledger entries have the operation as their subject.</summary>
+internal static class OperationResults
+{
+    /// <summary>Adds the warnings and the operation's row of the report to the result of its real-time run.</summary>
+    public static CaseResult From(CampaignCase each, RunRecord record, CaseResult run)
+    {
+        var (name, details) = (each.Operation!, run.Details!);
+        var script = record.Verdict.Parts.FirstOrDefault(part => part.Checker == OperationVerdict.Name);
+        if (name == OperationTest.SingleNode.Name && script is not null && record.Receipts.IsEmpty)
+            return Skipped(each, script.Summary) with { Directory = run.Directory };
+        var overload = record.ToOverload() == Overload.None ? "" : " (the machine was overloaded)";
+        var warnings = OperationVerdict.WarningsOf(record.Verdict).Select(warning =>
+            new LedgerEntry(name, new TrialOutcome.Warned(warning.Id, warning.Message + overload) { Command = RepeatCommand.For(record) }));
+        var why = script?.Validity == run.Validity ? script.Summary : run.Sentence;
+        return run with
+        {
+            Details = details with
+            {
+                Ledger = [.. (details.Ledger ?? []).Select(entry => entry with { Subject = name }), .. warnings],
+                Items = [new(name, run.Validity, why) { HasWarning = warnings.Any() }],
+            },
+        };
+    }
+
+    /// <summary>The result of a test whose cluster did not start. A system need not be able to run alone.</summary>
+    public static CaseResult NotStarted(CampaignCase each, RunRecord record)
+    {
+        var why = Headline.WithErrorLine(record.Verdict).Split(": see the logs")[0];
+        var result = each.Operation == OperationTest.SingleNode.Name ? Skipped(each, OperationVerdict.DoesNotRunAlone(why))
+            : Untested(each, $"the cluster did not start: {why}", new TrialOutcome.NotTriggered(why));
+        return result with { Directory = "." };
+    }
+
+    /// <summary>The result of a test that lacks a prerequisite.</summary>
+    public static CaseResult Skipped(CampaignCase each, string why) => Untested(each, why, new TrialOutcome.MissingPrerequisite(why));
+
+    private static CaseResult Untested(CampaignCase each, string why, TrialOutcome outcome) => new(each.Number, Validity.Unknown)
+    {
+        Sentence = why,
+        Details = new()
+        {
+            Ledger = [new(each.Operation!, outcome)],
+            Items = [new(each.Operation!, Validity.Unknown, why) { IsSkipped = outcome is TrialOutcome.MissingPrerequisite }],
+        },
+    };
+}

@@ -1,0 +1,51 @@
+using System.Collections.Immutable;
+
+namespace RaftTorture.Scenarios.Faults;
+
+/// <content>The ways in which a deployment stops nodes. Those outside Raft's model are internal, so a scenario cannot use them.</content>
+public abstract partial record Fault
+{
+    /// <summary>Sends the nodes their stop signal, all at once, and kills those that have not exited in time.</summary>
+    public sealed record Shutdown(ImmutableArray<string> Nodes) : Fault
+    {
+        internal const string Name = "shutdown";
+
+        public override FaultKind Kind => FaultKind.Kill;
+
+        public override string F => Name;
+
+        public override Fault Heal => new Start(Nodes);
+
+        public override ImmutableArray<string> Holds => Nodes;
+
+        public override string Description => string.Join(' ', Nodes);
+    }
+
+    /// <summary>Kills a node and empties its disk. It stays a member.</summary>
+    internal sealed record Wipe(string Node) : NodeLoss(Node)
+    {
+        public const string Name = "wipe";
+
+        public override string F => Name;
+    }
+
+    /// <summary>Kills a node and gives it a new address. Its name does not resolve until it is started again.</summary>
+    internal sealed record ChangeAddress(string Node) : NodeLoss(Node)
+    {
+        public const string Name = "change-address";
+
+        public override string F => Name;
+    }
+
+    /// <summary>A kill after which the node returns on another machine.</summary>
+    internal abstract record NodeLoss(string Node) : Fault
+    {
+        public override FaultKind Kind => FaultKind.Kill;
+
+        public override Fault Heal => new Start(Holds);
+
+        public override ImmutableArray<string> Holds { get; } = [Node];
+
+        public override string Description => Node;
+    }
+}

@@ -1,0 +1,271 @@
+using System.Collections.Immutable;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Faults.Paced;
+using RaftTorture.Scenarios.Generators;
+using RaftTorture.Scenarios.Workloads;
+
+namespace RaftTorture.Scenarios.Operations;
+
+/// <summary>The steps of <see cref="OperationScripts"/>. Each waits for its effect, and sets the result if that does not come.</summary>
+/// <remarks>The parameter <c>when</c> completes the sentence about a failure, as in "after the upgrade of n2".</remarks>
+internal sealed class OperationSteps(Scene scene)
+{
+    private const long SecondNs = 1_000_000_000;
+
+    /// <summary>Added to the liveness limit for TCP's retransmissions and for a busy machine.</summary>
+    private const long MarginNs = 5 * SecondNs;
+
+    private const long MaxWritingNs = 5 * SecondNs;
+    private const int WritesPerBurst = 30, StartAttempts = 5;
+
+    private long _graceEndNs;
+    private bool _hasBegun;
+
+    /// <summary>The part of the run's verdict that the script decides; null until it has ended.</summary>
+    public Verdict? Result { get; private set; }
+
+    /// <summary>The node that may refuse to run; null if all must run.</summary>
+    public string? MayExit { get; set; }
+
+    /// <summary>Whether <see cref="WritePastSnapshot"/> has ended without seeing a snapshot.</summary>
+    public bool HasMissedSnapshot { get; private set; }
+
+    /// <summary>Whether every replica has reported its applied index before the first fault.</summary>
+    public bool ReportsApplied { get; private set; }
+
+    public ImmutableArray<string> Nodes => scene.Plan.Nodes;
+
+    /// <summary>The nodes that store the state.</summary>
+    public ImmutableArray<string> Replicas => Nodes.RemoveRange(scene.Traits.Witnesses);
+
+    public bool CanCutPower => scene.Has(FaultKind.Power);
+
+    private long LimitNs => Math.Max(0, _graceEndNs - scene.NowNs) + MarginNs
+        + (long)(((scene.Plan.OperationTimeoutMs / 1e3) + scene.Plan.LivenessSeconds) * SecondNs);
+
+    private string? CrashedNode => scene.Up.FirstOrDefault(node => node != MayExit && IsDown(node));
+
+    /// <summary>Waits for a healthy cluster, and then runs the script until it has a result.</summary>
+    public IEnumerable<Move> Run(Func<OperationSteps, IEnumerable<Move>> script)
+    {
+        return Flatten(Moves()).TakeWhile(_ => Result is null);
+
+        IEnumerable<Move> Moves()
+        {
+            yield return AwaitWrites("before the first fault");
+            yield return new Move.Wait(() => ReportsApplied = Replicas.All(node => AppliedBy(node) is not null), SecondNs);
+            foreach (var node in Replicas.Where(_ => ReportsApplied))
+                yield return AwaitApplied(node, Nodes.Max(AppliedBy), "before the first fault");
+            _hasBegun = true;
+            yield return new Move.Call(script(this));
+        }
+
+        static IEnumerable<Move> Flatten(IEnumerable<Move> moves) =>
+            moves.SelectMany(move => move is Move.Call call ? Flatten(call.Moves) : [move]);
+    }
+
+    public void Pass(string summary) => Result ??= new(OperationVerdict.Name, Validity.Valid, summary);
+
+    public bool IsDown(string node) => scene.View.Down.Contains(node);
+
+    public long? AppliedBy(string node) => ProgressOf(node)?.Applied;
+
+    /// <summary>Orders the nodes as operators restart them, so that the cluster needs only one election.</summary>
+    public ImmutableArray<string> LeaderLast() => [.. Nodes.OrderBy(node => node == scene.View.Leader)];
+
+    /// <summary>Chooses the last follower, because the first node's command often creates the cluster, and the others join it.</summary>
+    public string Follower() => LeaderLast().Where(node => node != scene.View.Leader).OrderBy(Replicas.Contains).Last();
+
+    /// <summary>Lets the time limits of later steps begin only when this time has passed.</summary>
+    public void ExtendDeadlines(long graceNs) => _graceEndNs = scene.NowNs + graceNs;
+
+    /// <summary>Stops the clients, and gives the followers time to receive the last entries.</summary>
+    public Move PauseLoad()
+    {
+        scene.Load.IsPaused = true;
+        return scene.Rest(0.5);
+    }
+
+    public void ResumeLoad() => scene.Load.IsPaused = false;
+
+    public Move Write() => scene.Send(new Burst(scene.Up, WritesPerBurst) { IsSustained = true }, 2 * SecondNs);
+
+    /// <summary>Writes some entries. If the system has a command for it, each node then takes a snapshot, and more entries follow.</summary>
+    public Move WriteAndSnapshot() =>
+        scene.Has(FaultKind.Snapshot) ? new Move.Call([Write(), new Fault.TakeSnapshot(scene.Up), Write()]) : Write();
+
+    /// <summary>Writes until each running node has a new snapshot, or else somewhat more than the plan's snapshot threshold.</summary>
+    public Move WritePastSnapshot() => new Move.Call(WritePastSnapshotMoves());
+
+    /// <summary>Applies a fault, which must be confirmed.</summary>
+    public Move Apply(Fault fault) => new Move.Call(ApplyMoves(fault));
+
+    /// <summary>Starts the nodes that a fault has stopped, and waits until they are ready.</summary>
+    public Move Start(Fault stop, string when) => new Move.Call(StartMoves(stop, when));
+
+    public Move Restart(Fault stop, string when = "with its own data") => new Move.Call([Apply(stop), Start(stop, when)]);
+
+    public Move AwaitLeader() => new Move.Call(AwaitLeaderMoves());
+
+    public Move AwaitWrites(string when) => new Move.Call(AwaitWritesMoves(OperationVerdict.NoWrites, $"no write succeeded {when}"));
+
+    /// <summary>Waits until a node has applied an index. If the system reports none, it only gives the node some time.</summary>
+    public Move AwaitApplied(string node, long? index, string when) => new Move.Call(AwaitAppliedMoves(node, index, when));
+
+    /// <summary>Waits until the cluster accepts writes, and a node has applied them as far as its status shows.</summary>
+    public Move AwaitRejoin(string node, string when) => new Move.Call(AwaitRejoinMoves(node, when, needsProof: false));
+
+    /// <summary>Like <see cref="AwaitRejoin"/>, but a node that reports no applied index must help to commit a write.</summary>
+    public Move AwaitCatchUp(string node, string when) => new Move.Call(AwaitRejoinMoves(node, when, needsProof: true));
+
+    /// <summary>Lets a node fall behind, and then leaves a bare quorum with it and a peer. A write shows that it has caught up.</summary>
+    public Move RequireInQuorum(string node, string peer, string when) => new Move.Call(RequireInQuorumMoves(node, peer, when));
+
+    /// <summary>Tries to make a node the leader, and reads its state before a restart or a snapshot can repair it.</summary>
+    public Move ReadAsLeader(string node) => new Move.Call([scene.Inspect(node), scene.HealAll()]);
+
+    private NodeProgress? ProgressOf(string node) => scene.View.Observations.Progress.GetValueOrDefault(node);
+
+    private bool HasRefused(string node) => node == MayExit && IsDown(node);
+
+    private void GiveUp(string why) => Result ??= new(OperationVerdict.Name, Validity.Unknown, why);
+
+    /// <summary>Blames the operation, unless the cluster was already unhealthy before it.</summary>
+    private void Fail(OperationSymptom symptom, string summary)
+    {
+        if (!_hasBegun)
+            GiveUp(summary);
+        Result ??= symptom.ToVerdict(summary);
+    }
+
+    /// <summary>Waits for a condition. A crash ends the script, and the check of the processes then reports it.</summary>
+    private IEnumerable<Move> Await(Func<bool> condition, Action<string> timedOut)
+    {
+        var limitNs = LimitNs;
+        yield return new Move.Wait(() => condition() || CrashedNode is not null, limitNs);
+        if (CrashedNode is { } node)
+            GiveUp($"{node} exited before the script had ended");
+        else if (!condition())
+            timedOut($"{limitNs / SecondNs} s");
+    }
+
+    private IEnumerable<Move> AwaitLeaderMoves()
+    {
+        if (!scene.ReportsLeader)
+            GiveUp("it is not known which nodes are followers: add 'leader' to the target file");
+        yield return new Move.Call(Await(() => scene.LeaderAmong(scene.Up) is not null, time => GiveUp($"no node led for {time}")));
+    }
+
+    private IEnumerable<Move> ApplyMoves(Fault fault)
+    {
+        yield return fault;
+        if (scene.View.LastReceipt is not { Confirmed: false } receipt)
+            yield break;
+        if (fault is Fault.RollingRestart && scene.View.HasSlowStart)
+            Fail(OperationVerdict.NotReady, $"the {fault.F} of {fault.Description} failed: {receipt.Evidence}");
+        GiveUp($"{fault.F} ({fault.Description}) was not confirmed: {receipt.Evidence}");
+    }
+
+    private IEnumerable<Move> StartMoves(Fault stop, string when)
+    {
+        // A start may fail once because its port is still in use. The second attempt also doubles the wait for a slow node.
+        for (var attempt = 1; attempt <= StartAttempts; attempt++)
+        {
+            var before = scene.View.LastReceipt;
+            yield return stop.Heal!;
+            yield return new Move.Wait(() => scene.View.LastReceipt != before, long.MaxValue);
+            if (scene.View.LastReceipt!.Confirmed || stop.Holds.Any(HasRefused))
+                yield break;
+            if (attempt > 1 && scene.View.HasSlowStart && !stop.Holds.Any(IsDown))
+                Fail(OperationVerdict.NotReady, $"a node did not become ready {when}: {scene.View.LastReceipt.Evidence}");
+            yield return new Move.Wait(() => false, SecondNs);
+        }
+
+        GiveUp($"a node did not start {when}: {scene.View.LastReceipt!.Evidence}");
+    }
+
+    private IEnumerable<Move> AwaitWritesMoves(OperationSymptom symptom, string failure, string? needed = null)
+    {
+        // A wiped node may have created a cluster of its own, so its clients prove nothing unless it is the only leader.
+        var (sinceNs, lateNs) = (scene.NowNs, scene.NowNs + (LimitNs / 2));
+        var others = scene.Up.RemoveAll(node => node == MayExit);
+        yield return new Move.Call(Await(IsDone, time =>
+        {
+            if (scene.Load.WhyRefused(others, lateNs) is { } error)
+                Fail(symptom, $"{failure}; after {time}, the last error was: {LivenessVerdict.Shortened(error)}");
+            GiveUp($"{failure}, but too few writes were sent: increase --rate");
+        }));
+
+        bool IsDone() => (needed is not null && HasRefused(needed)) || scene.Load.WasServed(others, sinceNs)
+            || (needed is null && scene.View.Primaries is [_] && scene.Load.WasServed(scene.View.Primaries, sinceNs));
+    }
+
+    private IEnumerable<Move> AwaitAppliedMoves(string node, long? index, string when)
+    {
+        var sinceNs = scene.NowNs;
+        if (!ReportsApplied || index is null || !Replicas.Contains(node))
+        {
+            // A wiped node may have to join again, for which the others must be up. Its clients may be served by them meanwhile.
+            yield return new Move.Wait(() => node == MayExit ? IsDown(node) : scene.Load.WasClientServed(node, sinceNs), MarginNs);
+            yield break;
+        }
+
+        yield return new Move.Call(Await(() => HasRefused(node) || (Applied() >= index && !HasOwnCluster()), time =>
+        {
+            if (NeedsOtherProof())
+                return;
+            var state = Applied() is not { } applied ? "it had reported no applied index"
+                : applied < index ? $"it had applied {applied} of {index} entries"
+                : $"{string.Join(" and ", scene.View.Primaries)} each claimed to lead";
+            Fail(OperationVerdict.NoCatchUp, $"{node} did not catch up within {time} {when}: {state}");
+        }));
+        if (NeedsOtherProof())
+            yield return RequireInQuorum(node, LeaderLast().Last(peer => peer != node), when);
+
+        // A new version may only have changed its status page.
+        bool NeedsOtherProof() => Applied() is null && _hasBegun && node != MayExit;
+
+        bool HasOwnCluster() => node == MayExit && scene.View.Primaries.Length > 1;
+
+        // An earlier status may have come from the node's previous process.
+        long? Applied() => ProgressOf(node) is { } progress && progress.AskedNs > sinceNs ? progress.Applied : null;
+    }
+
+    private IEnumerable<Move> AwaitRejoinMoves(string node, string when, bool needsProof)
+    {
+        yield return AwaitWrites(when);
+        yield return AwaitApplied(node, scene.Up.Remove(node).Max(AppliedBy), when);
+        if (needsProof && !ReportsApplied && !HasRefused(node))
+            yield return RequireInQuorum(node, LeaderLast().Last(peer => peer != node), when);
+    }
+
+    private IEnumerable<Move> RequireInQuorumMoves(string node, string peer, string when)
+    {
+        if (scene.Traits.Voters < Nodes.Length)
+            GiveUp($"it is not known whether {node} is a voter: use --node-count {scene.Traits.Voters}");
+        var (lag, others) = (new Fault.Pause([node]), new Fault.Pause(scene.Others(scene.Spare, node, peer)));
+        yield return Apply(lag);
+        yield return AwaitWrites($"{when}, while {node} was paused");
+        yield return Write();
+        yield return Apply(others);
+        yield return Apply(lag.Heal);
+        var failure = $"{peer} did not bring {node} up to date {when}: no write succeeded without {string.Join(" and ", others.Nodes)}";
+        yield return new Move.Call(AwaitWritesMoves(OperationVerdict.NoCatchUp, failure, needed: node));
+        yield return Apply(others.Heal);
+    }
+
+    private IEnumerable<Move> WritePastSnapshotMoves()
+    {
+        var before = scene.Up.Intersect(Replicas).ToDictionary(node => node, node => AppliedBy(node) ?? ProgressOf(node)?.Snapshot ?? 0);
+        yield return WriteAndSnapshot();
+        var burst = new Burst(scene.Up, (int)(1.2 * scene.Plan.SnapshotThreshold)) { IsSustained = true };
+        scene.Load.Burst = burst;
+        yield return new Move.Wait(() => HasSnapshots() || burst.Left == 0, MaxWritingNs);
+        scene.Load.Burst = null;
+        HasMissedSnapshot |= !HasSnapshots();
+
+        // Only the status counts, because a command may compact something else. That of etcd compacts its revisions.
+        bool HasSnapshots() => before.All(node => ProgressOf(node.Key)?.Snapshot > node.Value);
+    }
+}

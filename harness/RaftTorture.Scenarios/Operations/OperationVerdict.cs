@@ -1,0 +1,106 @@
+using System.Collections.Immutable;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Checking.Histories;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Nodes;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
+
+namespace RaftTorture.Scenarios.Operations;
+
+/// <summary>Decides which failures of an operation test count, and which are only warnings.</summary>
+internal static class OperationVerdict
+{
+    /// <summary>The name of the part of a verdict that has the result of the script.</summary>
+    public const string Name = "operation";
+
+    /// <summary>The name of the part, and of the warning, about nodes that had to be killed after their stop signal.</summary>
+    public const string SlowShutdown = "slow-shutdown";
+
+    private const string WarningFact = "warning", WarningPrefix = "warning: ";
+
+    public static readonly OperationSymptom
+        NoWrites = new("no-writes", "Cluster stops accepting writes"),
+        NoCatchUp = new("no-catch-up", "Node does not catch up"),
+        NotReady = new("no-restart-hangs", "Restarted node does not become ready"),
+        NoExit = new(SlowShutdown, "Node does not shut down in time");
+
+    /// <summary>The warnings that <c>fail-on</c> can turn into failures.</summary>
+    public static IEnumerable<string> WarningIds => [SlowShutdown, .. OperationTest.All.Where(e => e.OnlyWarns).Select(e => e.Name)];
+
+    /// <summary>Whether the run ends with its script. Waiting for recovery would only repeat a failure that the script has seen.</summary>
+    /// <param name="script">The result of the script; null if the run has none.</param>
+    public static bool SkipsFinalChecks(Plan plan, Verdict? script) =>
+        script is not null && (script.Validity != Validity.Valid || plan.Operation == OperationTest.EmptyDisk.Name);
+
+    /// <summary>Returns the part of a history that must be consistent. Raft promises nothing once a node has lost its disk.</summary>
+    public static ImmutableArray<HistoryEvent> BeforeWipe(ImmutableArray<HistoryEvent> history, IEnumerable<Receipt> receipts) =>
+        receipts.FirstOrDefault(IsWipe) is { } wipe ? [.. history.TakeWhile(each => each.TimeNs < wipe.StartNs)] : history;
+
+    /// <summary>Warns of the nodes that had to be killed after their stop signal; null if there are none.</summary>
+    public static Verdict? CheckShutdowns(IEnumerable<Receipt> receipts, NodeChecks checks)
+    {
+        var killed = receipts.SelectMany(receipt => receipt.Killed ?? []).Distinct().Order(StringComparer.Ordinal).ToList();
+        var summary = $"{string.Join(", ", killed)} did not exit within {checks.Operations.StopTimeoutSeconds} s of "
+            + $"{checks.Operations.StopSignal}, and had to be killed ('operations' in the target file sets the signal and the time)";
+        return killed is [] ? null : Warn(NoExit.ToVerdict(summary) with { Checker = SlowShutdown }, SlowShutdown, checks);
+    }
+
+    /// <summary>Removes the parts of a run's verdict that its operation excuses, and turns failures into its warning.</summary>
+    /// <param name="parts">The first is the check of the history.</param>
+    public static IReadOnlyList<Verdict> Excuse(Plan plan, IReadOnlyList<Verdict> parts, IReadOnlyList<Receipt> receipts, NodeChecks checks)
+    {
+        var (test, script) = (OperationTest.Find(plan.Operation), parts.FirstOrDefault(part => part.Checker == Name));
+        if (test == OperationTest.SingleNode && script is not null && receipts.Count == 0)
+            return [script with { Summary = DoesNotRunAlone(script.Summary) }];
+        if (test is not { OnlyWarns: true } || receipts.All(receipt => receipt.Kind != FaultKind.Kill))
+            return parts;
+
+        var wiped = receipts.Where(IsWipe).SelectMany(receipt => receipt.Nodes!).ToList();
+        var excused = parts.Skip(1)
+            .Where(part => wiped is not [] || part.Checker is Name or ProcessesVerdict.Name or LogsVerdict.Name or LivenessVerdict.Name);
+        var failure = excused.Select(CrashOfOthers).FirstOrDefault(crash => crash is not null)
+            ?? excused.FirstOrDefault(part => part is { Checker: Name or LivenessVerdict.Name, Validity: Validity.Invalid });
+        var result = failure is null ? script : Warn(failure, test.Name, checks);
+        var kept = parts.Where(part => !excused.Contains(part) || (wiped is [] && failure is null && part != script));
+        return result is null ? [.. kept] : [.. kept, result];
+
+        Verdict? CrashOfOthers(Verdict part) => part.NodeFailures?.Where(e => !wiped.Contains(e.Node)).ToList() is [var first, ..] crashes
+            ? new(part.Checker, Validity.Invalid, LoggedError.Describe(first, first.Node, When(first)).TrimEnd('.'))
+            {
+                NodeFailure = first,
+                NodeFailures = crashes,
+            }
+            : null;
+
+        string When(NodeFailure crash) => wiped is [.., var last] ? $" after {last} returned with an empty disk"
+            : receipts[0].Nodes!.Contains(crash.Node) ? " at a new address"
+            : $" after {receipts[0].Description} lost its address";
+    }
+
+    public static string DoesNotRunAlone(string why) => $"the system does not run as a cluster of one node: {why}";
+
+    /// <summary>Lists the warnings in the verdict of a run.</summary>
+    public static IEnumerable<(string Id, string Message)> WarningsOf(Verdict run) =>
+        from part in run.Parts
+        from fact in part.Facts
+        where fact.Key == WarningFact && part.Checker is Name or SlowShutdown
+        select (fact.Value, part.Summary[WarningPrefix.Length..]);
+
+    /// <summary>Returns the symptom of a failed script or shutdown; null for any other part of a verdict.</summary>
+    public static OperationSymptom? SymptomOf(Verdict part) =>
+        Array.Find([NoWrites, NoCatchUp, NotReady, NoExit], symptom => part.Facts.Contains(symptom.Fact));
+
+    private static bool IsWipe(Receipt receipt) => receipt is { Kind: FaultKind.Kill, F: Fault.Wipe.Name };
+
+    private static Verdict Warn(Verdict failure, string id, NodeChecks checks) => checks.FailOn.Contains(id) ? failure
+        : new(id == SlowShutdown ? id : Name, Validity.Valid, WarningPrefix + failure.Summary) { Facts = [new(WarningFact, id)] };
+}
+
+/// <summary>A way in which an operation can fail, apart from wrong data and crashes.</summary>
+internal sealed record OperationSymptom(string Id, string Title)
+{
+    public KeyValuePair<string, string> Fact => new("symptom", Id);
+
+    public Verdict ToVerdict(string summary) => new(OperationVerdict.Name, Validity.Invalid, summary) { Facts = [Fact] };
+}

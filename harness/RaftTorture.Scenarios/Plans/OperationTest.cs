@@ -1,0 +1,72 @@
+using System.Collections.Immutable;
+using RaftTorture.Scenarios.Faults;
+
+namespace RaftTorture.Scenarios.Plans;
+
+/// <summary>A short scripted real-time test of something that operators do to a cluster, such as a rolling upgrade.</summary>
+/// <param name="Name">The value of <c>--operation</c>, and the prefix of the ids of its findings.</param>
+internal sealed record OperationTest(string Name)
+{
+    public static readonly OperationTest
+        Upgrade = new("upgrade") { ChangesVersion = true },
+        GracefulRestart = new("graceful-restart"),
+        EmptyDisk = new("empty-disk") { OnlyWarns = true },
+        NewAddress = new("new-address") { OnlyWarns = true },
+        SingleNode = new("single-node"),
+        Downgrade = new("downgrade") { ChangesVersion = true };
+
+    /// <summary>The tests in the order in which a validation runs them. Stored journals number them so, so a new one goes last.</summary>
+    public static readonly ImmutableArray<OperationTest> All = [Upgrade, GracefulRestart, SingleNode, EmptyDisk, NewAddress, Downgrade];
+
+    public static IEnumerable<string> Names => All.Select(test => test.Name);
+
+    public bool ChangesVersion { get; private init; }
+
+    /// <summary>Whether the operation is outside Raft's model, so that crashes and stalls are only warnings.</summary>
+    public bool OnlyWarns { get; private init; }
+
+    public int NodeCount => this == SingleNode ? 1 : PlanDefaults.MinNodesForFailover;
+
+    public ImmutableArray<FaultKind> RequiredKinds => ChangesVersion ? [FaultKind.Kill, FaultKind.Restart] : [FaultKind.Kill];
+
+    /// <summary>The faults that the script and its final checks use if the machine and the system support them.</summary>
+    public ImmutableArray<FaultKind> OptionalKinds => this == SingleNode ? [FaultKind.Snapshot, FaultKind.Power]
+        : this == EmptyDisk ? [FaultKind.Snapshot]
+        : [FaultKind.Snapshot, FaultKind.Transfer, FaultKind.Partition];
+
+    public static OperationTest? Find(string? name) => All.FirstOrDefault(test => test.Name == name);
+
+    /// <summary>Returns the id that a finding of an operation test would have in any other test. Other ids are unchanged.</summary>
+    public static string WithoutPrefix(string id) =>
+        Names.FirstOrDefault(name => id.StartsWith($"{name}-", StringComparison.Ordinal)) is { } prefix ? id[(prefix.Length + 1)..] : id;
+
+    /// <summary>Lists the settings of a plan that conflict with its operation.</summary>
+    public static IEnumerable<string> Problems(Plan plan)
+    {
+        if (plan.Operation is not { } name)
+            yield break;
+        if (Find(name) is not { } test)
+            yield return $"unknown operation '{name}': choose from {string.Join(", ", Names)}";
+        else if (plan.Traits() is { IsStepped: true } or { SpeaksMaelstrom: true })
+            yield return $"the {plan.World} world has no operation tests: use --world {WorldCatalog.Netns}";
+        else if (plan.Nemesis.Any(each => each != "none") || !plan.Scenario.IsEmpty || !plan.Triggers.IsEmpty)
+            yield return "an operation cannot be combined with a nemesis, steps or triggers: leave them out";
+        else if (test == SingleNode ? plan.Nodes.Length != 1 : plan.Nodes.Length < test.NodeCount)
+            yield return $"{name} needs {(test == SingleNode ? "one node" : $"at least {test.NodeCount} nodes")}, not {plan.Nodes.Length}";
+    }
+}
+
+/// <summary>The section <c>operations</c> of a target file.</summary>
+public sealed record OperationSettings
+{
+    public static readonly ImmutableArray<string> StopSignals = ["SIGTERM", "SIGINT", "SIGQUIT", "SIGHUP", "SIGUSR1", "SIGUSR2"];
+
+    /// <summary>The signal that asks a node to shut down.</summary>
+    public string StopSignal { get; init; } = StopSignals[0];
+
+    /// <summary>How long a node may take to shut down before it is killed. The default is Docker's.</summary>
+    public int StopTimeoutSeconds { get; init; } = 10;
+
+    /// <summary>Whether a validation of two versions also tests going back to the first.</summary>
+    public bool Downgrade { get; init; }
+}

@@ -1,0 +1,40 @@
+using RaftTorture.Linux.Disks;
+using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Faults;
+
+namespace RaftTorture.Worlds.Faults;
+
+/// <summary>Kills a node and takes away its disk or its address, as when a pod is scheduled onto another machine.</summary>
+internal sealed class NodeLossInjector(IWorld world)
+{
+    private readonly HashSet<string> _hadData = [];
+
+    public async Task<FaultEffect> ApplyAsync(Fault.NodeLoss fault, IWorldNode node, CancellationToken cancellation)
+    {
+        var killed = await KillInjector.KillAsync([node], cancellation);
+        if (!killed.Confirmed)
+            return killed;
+        var lost = await (fault is Fault.Wipe ? WipeAsync(node, cancellation) : world.ChangeAddressAsync(node.Endpoint, cancellation));
+        return lost with { Evidence = $"{killed.Evidence}; {lost.Evidence}" };
+    }
+
+    /// <summary>Confirmed if the disk had data and is now empty. A node that has refused to start since a wipe need have none.</summary>
+    private async Task<FaultEffect> WipeAsync(IWorldNode node, CancellationToken cancellation)
+    {
+        var disk = world.DiskOf(node.Endpoint);
+        var before = await CountAsync();
+        if (before.Bytes == 0 && !_hadData.Contains(node.Id))
+            return new(false, "its disk has no data: let it store them in {data}, or set 'data' for an image");
+        _hadData.Add(node.Id);
+        await disk.WipeAsync(cancellation);
+        var after = await CountAsync();
+        return new(after.Files == 0, $"its disk had {before.Bytes} bytes in {before.Files} files, and now has {after.Files} files");
+
+        async Task<FileCount> CountAsync()
+        {
+            var count = await world.Kernel.For(node.Id).AskAsync(new CountFiles(await disk.OpenAsync(cancellation)), cancellation);
+            await disk.CloseAsync(cancellation);
+            return count;
+        }
+    }
+}

@@ -1,0 +1,33 @@
+using System.Diagnostics;
+using RaftTorture.Linux;
+using RaftTorture.Linux.Processes;
+using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Worlds.Faults;
+
+/// <summary>Stops a node as a service manager does: it sends the stop signal, waits, and kills the node if it still runs.</summary>
+internal sealed class ShutdownInjector(IKernel kernel, OperationSettings settings)
+{
+    /// <summary>Confirmed if the node was running, has exited, and no longer answers.</summary>
+    public async Task<FaultEffect> StopAsync(IWorldNode node, CancellationToken cancellation)
+    {
+        // The signal must not excuse an exit that has happened just before it.
+        if (node.Process is not { IsAlive: true } process
+            || !(await kernel.For(node.Id).AskAsync(new LookAtProcess(process.Pid), cancellation)).IsAlive)
+            return new(false, $"{node.Id} had exited before its shutdown");
+
+        var (start, name) = (Stopwatch.GetTimestamp(), $"{node.Id} (pid {process.Pid})");
+        var timeout = Task.Delay(TimeSpan.FromSeconds(settings.StopTimeoutSeconds), cancellation);
+        process.BeginShutdown(timeout);
+        await node.SendAsync(Signals.Parse(settings.StopSignal), cancellation);
+        await Task.WhenAny(process.Ended, timeout);
+        cancellation.ThrowIfCancellationRequested();
+        var (isLate, tookMs) = (timeout.IsCompleted, Stopwatch.GetElapsedTime(start).TotalMilliseconds);
+        if (await KillInjector.KillAsync([node], cancellation) is { Confirmed: false } survived)
+            return survived;
+        return isLate
+            ? new(true, $"{name} was killed {settings.StopTimeoutSeconds} s after {settings.StopSignal}") { Killed = [node.Id] }
+            : new(true, $"{name} exited with code {await process.Ended}, {tookMs:0} ms after {settings.StopSignal}");
+    }
+}

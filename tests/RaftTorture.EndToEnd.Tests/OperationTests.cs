@@ -1,0 +1,166 @@
+using RaftTorture.TestKit;
+
+namespace RaftTorture.EndToEnd.Tests;
+
+/// <summary>The operation tests on copies of tiny-raft, each with and without a bug that it must find.</summary>
+[Parallelizable, Slow]
+public class OperationTests : SweepFixture
+{
+    private const string Serve = "Server((host, int(port)), Handler)", Load = "self.file.truncate(whole)";
+    private const string Erase = "Handler.node.changed.acquire(), os.remove('raft.jsonl'), os._exit(0)";
+    private const string Append = "def on_append(self, ask):", Reject = "following = max(1, following - 50)";
+    private const string TrustsMatch = "following = self.match[peer] + 1; self.changed.wait(0.05)";
+
+    private static readonly (string, string) LeadsAlone =
+        ("threading.Thread(target=self.watch, daemon=True).start()", "self.role, self.leader, self.match = 'leader', name, {}");
+
+    [TestCase("print('ERROR closed', flush=True), os._exit(3)", "log-patterns: {fail: [ERROR]}", "")]
+    [TestCase($"time.sleep(1.5), {Erase}", "", "linearizable")]
+    [TestCase(Erase, "operations: {stop-signal: SIGUSR1}", "")]
+    [TestCase("print('panic: closed', flush=True), os._exit(2)", "", "logs")]
+    [TestCase("os.abort()", "", "processes")]
+    [TestCase("None", "operations: {stop-timeout-seconds: 1}", "warning slow-shutdown")]
+    public Task A_shutdown_may_log_errors_but_must_not_lose_data_crash_or_hang(string handler, string field, string expected) =>
+        AssertAsync(With(TinyRaft(AtSigterm(handler)), field), "graceful-restart", expected);
+
+    [Test]
+    public Task A_server_finishes_its_shutdown_after_the_signal_has_ended_its_start_script()
+    {
+        var system = TinyRaft(AtSigterm($"time.sleep(1.5), {Erase}"));
+        Edit(system, "command: [", "command: [sh, -c, '\"$@\" > /dev/null 2>&1; exit', sh, ");
+        return AssertAsync(system, "graceful-restart", "linearizable");
+    }
+
+    [TestCase("os._exit(1)", "processes")]
+    [TestCase("time.sleep(999)", "symptom no-restart-hangs")]
+    public Task A_node_must_start_again_after_its_shutdown(string failure, string expected)
+    {
+        var system = TinyRaft(AtSigterm("os.mkdir('stopped'), os._exit(0)"), (Load, $"{Load}; os.path.exists('stopped') and {failure}"));
+        return AssertAsync(With(system, "ready: {within: 8}"), "graceful-restart", expected);
+    }
+
+    [TestCase("upgrade", "1,2", "False", "")]
+    [TestCase("downgrade", "1,2", "False", "")]
+    [TestCase("upgrade", "1,1", "False", "unknown")]
+    [TestCase("upgrade", "1,2", "ask['version'] > os.environ['VERSION']", "symptom no-catch-up")]
+    [TestCase("upgrade", "1,2", "ask['version'] < os.environ['VERSION']", "symptom no-catch-up")]
+    public Task Each_version_must_bring_the_other_up_to_date(string operation, string versions, string drops, string expected)
+    {
+        // Only a node that has lagged gets a large batch.
+        var system = TinyRaft(
+            ("\"commit\": self.commit}\n", "\"commit\": self.commit, \"version\": os.environ['VERSION']}\n"),
+            (Append, $"{Append}\n        if len(ask['entries']) > 20 and {drops}: ask['entries'] = []; self.changed.wait(0.05)"));
+        return AssertAsync($"{With(system, "environment: {VERSION: '{version:1}'}")}@{versions}", operation, expected);
+    }
+
+    [TestCase(Reject, "", "")]
+    [TestCase($"self.match[peer] > 20 and os.abort(); {Reject}", "", "warning empty-disk")]
+    [TestCase(TrustsMatch, "", "warning empty-disk")]
+    [TestCase(TrustsMatch, "fail-on: [empty-disk]", "symptom no-catch-up")]
+    public Task A_leader_must_survive_a_wiped_follower_and_bring_it_up_to_date(string onReject, string field, string expected) =>
+        AssertAsync(With(TinyRaft((Reject, onReject)), field), "empty-disk", expected);
+
+    [Test]
+    public Task A_wiped_follower_must_catch_up_without_new_writes()
+    {
+        const string heartbeat = "if not ask['entries'] and previous >= len(log): return {'term': self.disk.term, 'match': previous}";
+        var system = TinyRaft(("if previous >= len(log) or", $"{heartbeat}\n        if previous >= len(log) or"));
+        return AssertAsync(system, "empty-disk", "warning empty-disk");
+    }
+
+    [TestCase(Reject, "")]
+    [TestCase("following = max(20, following - 5); self.changed.wait(0.02)", "warning empty-disk")]
+    public Task Without_an_applied_index_a_commit_shows_that_a_node_has_caught_up(string onReject, string expected) =>
+        AssertAsync(Edit(TinyRaft((Reject, onReject)), ", applied: /applied", ""), "empty-disk", expected);
+
+    [Test]
+    public Task A_wiped_follower_may_crash() => AssertAsync(
+        TinyRaft((Append, $"{Append}\n        len(self.disk.log) == 1 and ask['commit'] > 20 and os.abort()")), "empty-disk", "");
+
+    [Test]
+    public Task A_wipe_that_misses_the_data_does_not_pass() =>
+        AssertAsync(Edit(TinyRaft(), "--data, \"{data}\"", "--data, \"{data}-elsewhere\""), "empty-disk", "unknown");
+
+    [TestCase("", "")]
+    [TestCase("socket.getaddrinfo = functools.cache(socket.getaddrinfo); ", "warning new-address")]
+    [TestCase("list(map(socket.gethostbyname, peers)); ", "warning new-address")]
+    public Task Nodes_must_resolve_a_name_again_and_start_while_it_does_not_resolve(string atStart, string expected) =>
+        AssertAsync(ByName(TinyRaft(("Handler.node = ", $"import functools, socket; {atStart}Handler.node = "))), "new-address", expected);
+
+    [TestCase("", "")]
+    [TestCase("os.fsync = os.fdatasync = id; ", "linearizable")]
+    public Task A_single_node_must_fsync(string atStart, string expected)
+    {
+        Need.LoopDisks();
+        return AssertAsync(TinyRaft(LeadsAlone, ("Handler.node = ", $"{atStart}Handler.node = ")), "single-node", expected);
+    }
+
+    [Test]
+    public Task A_node_that_commits_nothing_alone_is_not_blamed() =>
+        AssertAsync(TinyRaft(LeadsAlone, ("def count(self):", "def count(self):\n        return")), "single-node", "unknown");
+
+    [TestCase("graceful-restart", "shutdown")]
+    [TestCase("new-address", "change-address")]
+    public async Task An_interrupted_operation_leaves_nothing_behind(string operation, string fault)
+    {
+        var hosts = File.ReadAllText("/etc/hosts");
+        using var run = Start(With(ByName(TinyRaft(AtSigterm("None"))), "operations: {stop-timeout-seconds: 3600}"), operation);
+        var history = Path.Combine(run.RunDirectory, "history.jsonl");
+        await run.UntilAsync(() => File.Exists(history) && File.ReadAllText(history).Contains($"\"{fault}\""), fault);
+
+        Signals.Send(run.Process.Id, Signals.Terminate);
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(ExitCode.Unknown), output + error);
+        Assert.That(TortureRun.ProcessesWith(Folder), Is.Empty);
+        Assert.That(File.ReadAllText("/etc/hosts"), Is.EqualTo(hosts));
+    }
+
+    [Test, UsesAllCores]
+    public async Task A_validation_names_the_operation_and_a_retest_replays_only_its_script()
+    {
+        var system = TinyRaft(AtSigterm(Erase));
+        using var validation = TortureRun.StartValidate(system, "--stop-at-violation");
+        var found = await validation.EndAsync();
+        using var retest = validation.StartRetestHere(system, "graceful-restart-wrong-data", "--save");
+        var again = await retest.EndAsync();
+
+        Assert.That((found.ExitCode, again.ExitCode), Is.EqualTo((ExitCode.Invalid, ExitCode.Invalid)), found.Output + again.Error);
+        var reproducer = File.ReadAllText(Path.Combine(Folder, "copy.reproducers", "graceful-restart-wrong-data.yaml"));
+        Assert.That(reproducer, Does.Contain("operation: graceful-restart"));
+    }
+
+    private static (string, string) AtSigterm(string code) =>
+        (Serve, $"import signal; signal.signal(signal.SIGTERM, lambda *_: ({code})); {Serve}");
+
+    private static string ByName(string system) => Edit(system, "{node}={ip}", "{node}={node}");
+
+    private static string With(string system, string field) => Edit(system, "\nports:", $"\n{field}\nports:");
+
+    private static string Edit(string file, string old, string text)
+    {
+        Assert.That(File.ReadAllText(file), Does.Contain(old));
+        File.WriteAllText(file, File.ReadAllText(file).Replace(old, text, StringComparison.Ordinal));
+        return file;
+    }
+
+    private static TortureRun Start(string system, string operation) => TortureRun.Start(
+        "--system", system, "--operation", operation, "--rate", "30", "--liveness-limit", "8", "--snapshot-threshold", "20", "--no-report");
+
+    /// <param name="expected">A failed checker, a symptom, a warning or "unknown"; empty for a pass without a warning.</param>
+    private static async Task AssertAsync(string system, string operation, string expected)
+    {
+        using var run = Start(system, operation);
+        var (_, output, error) = await run.EndAsync();
+
+        var verdict = run.Results().GetProperty("verdict");
+        var parts = verdict.GetProperty("parts").EnumerateArray().ToList();
+        var failed = parts.Where(part => $"{part.GetProperty("validity")}" == "invalid").Select(part => $"{part.GetProperty("checker")}");
+        var facts = parts.SelectMany(part => part.GetProperty("facts").EnumerateArray())
+            .Where(fact => $"{fact.GetProperty("key")}" is "warning" or "symptom")
+            .Select(fact => $"{fact.GetProperty("key")} {fact.GetProperty("value")}");
+        var validity = expected.Split(' ')[0] switch { "" or "warning" => "valid", "unknown" => "unknown", _ => "invalid" };
+        Assert.That($"{verdict.GetProperty("validity")}", Is.EqualTo(validity), output + error);
+        Assert.That(failed.Concat(facts).ToList(), expected is "" or "unknown" ? Is.Empty : Does.Contain(expected), output);
+    }
+}
