@@ -25,6 +25,10 @@ public sealed record KnownFinding(string World, string System, string Signature,
     /// <summary>The flags that select its rule or its episodes. With a shrunk plan, today's flags are used instead.</summary>
     public IReadOnlyList<string> Flags { get; init; } = [];
 
+    /// <summary>What the numbered step of each fault was, such as the rename of a snapshot file; null if that is not known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Steps { get; init; }
+
     /// <summary>The method that replays the finding; null unless a validation found it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Method? Method { get; init; }
@@ -104,6 +108,7 @@ public sealed record KnownFinding(string World, string System, string Signature,
             Nodes = first.NodesIn(plan),
             Plan = shrunk?.Plan ?? seen?.ReplayPlan ?? first.Known?.Plan,
             Flags = seen?.ReplayFlags ?? shrunk?.Flags ?? first.Known?.Flags ?? [],
+            Steps = seen?.ReplaySteps,
             Method = seen?.ReplayPlan is null ? first.Method : Campaigns.Method.Run,
         };
     }
@@ -121,6 +126,7 @@ public sealed record KnownFinding(string World, string System, string Signature,
         return new(Signature, isRetest ? PassesLeft ?? 1 : ReplaysPerCampaign)
         {
             Episodes = [.. flags["--episode"].Select(Episode.Parse)],
+            Steps = Steps ?? [],
             Rule = Rule.Find(flags["--rule"].FirstOrDefault()),
             Trial = Number("--trial"),
             AfterRules = [.. flags["--after-rule"].SelectMany(tests => tests.Split(','))],

@@ -69,6 +69,10 @@ public sealed record Occurrence(string Where, LikelyCause Cause, IReadOnlyList<s
     /// <summary>The flags that select the rule or the episodes when the failure is replayed.</summary>
     public IReadOnlyList<string> ReplayFlags { get; init; } = [];
 
+    /// <inheritdoc cref="KnownFinding.Steps"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? ReplaySteps { get; init; }
+
     /// <summary>The text of the plan that replays a failure at a crash point; otherwise null.</summary>
     public string? ReplayPlan { get; init; }
 

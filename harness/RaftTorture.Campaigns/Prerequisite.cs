@@ -46,11 +46,16 @@ public sealed record Prerequisite(string Id, string Advice, string? AlsoEnables 
             Rules = rule => rule.NeedsSnapshots,
             Activities = activity => activity.Name == "install-snapshot",
         },
-        Cas = new("cas", "Add 'cas' to the target file", "whether a node skips entries or applies them twice");
+        Cas = new("cas", "Add 'cas' to the target file", "whether a node skips entries or applies them twice"),
+        Delete = new("delete", "Add 'delete' to the target file", "whether deleted keys stay deleted"),
+        Duplicates = new("detects-duplicates", "If the system has client sessions, add 'detects-duplicates' to the target file")
+        {
+            Rules = rule => rule.Prerequisites.HasFlag(RulePrerequisites.DuplicateDetection),
+        };
 
     /// <summary>All prerequisites in the order of the advice: each after those that it needs, and the most useful first.</summary>
     internal static readonly Prerequisite[] All =
-        [Leader, Term, Applied, Root, Data, WorkingDigest, Digest, Members, Threshold, Snapshot, Transfer, Cas];
+        [Leader, Term, Applied, Root, Data, WorkingDigest, Digest, Members, Threshold, Snapshot, Transfer, Cas, Delete, Duplicates];
 
     internal Func<Rule, bool> Rules { get; init; } = _ => false;
 

@@ -97,6 +97,8 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
 
         await foreach (var finding in WriteThroughOthersAsync(cancellation))
             yield return finding;
+        if (_hasReadBack && cluster.Operations.Contains(OptionalOperations.Delete))
+            yield return await DeleteAsync(cancellation);
         if (await LargeValueAsync(cancellation) is { } large)
             yield return large;
         yield return await LeaderAsync(cancellation) with { MayBeMisread = true };
@@ -167,6 +169,17 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
             var write = new Operation(Functions.Write, $"{Key}-{node}", Value.Of("5-olive"));
             yield return await ExpectAsync("another write", node, write, new Completion.Ok(write.Value), cancellation);
         }
+    }
+
+    /// <summary>Writes a key, deletes it and reads it.</summary>
+    /// <returns>The first of these steps that is wrong, or else the read.</returns>
+    private async Task<SmokeTestStep> DeleteAsync(CancellationToken cancellation)
+    {
+        var (write, absent) = (new Operation(Functions.Write, $"{Key}-deleted", Value.Of("9-slate")), new Completion.Ok(Value.Absent));
+        var step = await ExpectAsync("write", First, write, new Completion.Ok(write.Value), cancellation);
+        if (step.IsRight)
+            step = await ExpectAsync("delete", First, Operation.Delete(write.Key), absent, cancellation, timeLimit / 2);
+        return step.IsRight ? await ExpectAsync("read after a delete", First, Read(write.Key), absent, cancellation, timeLimit / 2) : step;
     }
 
     /// <summary>Writes and reads the largest value of the default workload. If that fails, finds a size that works.</summary>
@@ -294,7 +307,7 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
             wasOpen |= isOpen;
             if (SmokeTestComparison.IsRight(actual, expected))
             {
-                _absent = expected is Completion.Ok { Value: Value.Nil } ? client.LastAnswer : _absent;
+                _absent ??= operation.Key == Key && expected is Completion.Ok { Value: Value.Nil } ? client.LastAnswer : null;
                 _hasWritten |= operation.F == Functions.Write;
                 _writer = wasOpen ? client.Node : _writer;
                 return new SmokeTestStep(true, $"{what}, through {Route()}", SmokeTestComparison.Words(actual));
@@ -320,7 +333,7 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         while ((isOpen || SmokeTestComparison.MayRepeat(operation, actual) || MayBePassingRefusal())
             && !timeout.IsCancellationRequested && cluster.UnexpectedExits.Count == 0);
         cancellation.ThrowIfCancellationRequested();
-        var words = $"{SmokeTestComparison.Words(answer)}; it must be {SmokeTestComparison.Words(expected)}";
+        var words = $"{SmokeTestComparison.Words(answer)}; it must be {(operation.IsDelete ? "ok" : SmokeTestComparison.Words(expected))}";
 
         // A compare-and-set that is sent again may have another result, and a write that is done late would disturb later steps.
         var again = operation.F == Functions.Write ? operation with { Key = $"{Key}-again" } : operation;

@@ -101,16 +101,16 @@ internal static partial class SmokeTestComparison
         {
             _ when GrpcStatus.IsServerError(status) => (null, ""),
             (_, >= 300 and < 400) => ("redirect", ""),
-            (Completion.Ok { Value: Value.Nil }, < 500) => ("absent", "if it is the answer for an absent key, "),
+            (Completion.Ok { Value: Value.Nil }, < 500) when !operation.IsDelete => ("absent", "if it is the answer for an absent key, "),
             (Completion.Fail, < 500) => ("miss", "if it says that the key has another value, "),
             _ when GrpcStatus.IsSuccess(status) => (operation.F == Functions.Read ? $"ok, value: {place}" : "ok", "if it is a success, "),
             _ => (null, ""),
         };
         var rule = $"{{status: {name}, then: {meaning}}}";
-        return meaning is not null ? $"{condition}add {rule} to the answers of '{operation.F}'"
+        return meaning is not null ? $"{condition}add {rule} to the answers of '{operation.Name}'"
             : operation.F == Functions.Read ? $"check '{field}' and 'port' of 'read'"
             : $"if the node refuses before it writes anything, as a follower does, add {{status: {name}, matches: TEXT, then: fail}} "
-                + $"to the answers of '{operation.F}', or 'then: redirect' with the 'value' that names the leader";
+                + $"to the answers of '{operation.Name}', or 'then: redirect' with the 'value' that names the leader";
     }
 
     public static string Words(RawAnswer answer) =>

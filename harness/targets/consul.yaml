@@ -48,8 +48,11 @@ local-read:
 write:
   request: PUT /v1/kv/{key}
   body: "{value}"
-  answers:
+  answers: &written
     - {status: 200, matches: "true", then: ok}
+delete:
+  request: DELETE /v1/kv/{key}
+  answers: *written
 cas:
   request: PUT /v1/kv/{key}?cas={revision}
   body: "{value}"

@@ -128,6 +128,11 @@ class Client:
         self.database_of(key).run(EXECUTE, "INSERT OR REPLACE INTO kv VALUES (?, ?)", key, value)
         return "OK"
 
+    def delete(self, key: str) -> str:
+        """A statement that changes no row is not replicated, so it does not show that the key is absent."""
+        _, changed_rows = struct.unpack("<QQ", self.database_of(key).run(EXECUTE, "DELETE FROM kv WHERE key = ?", key))
+        return "OK" if changed_rows else "FAIL no such row"
+
     def compare_and_set(self, key: str, expected: str, value: str) -> str:
         if expected == "NIL":
             result = self.database_of(key).run(EXECUTE, "INSERT OR IGNORE INTO kv VALUES (?, ?)", key, value)
@@ -154,6 +159,8 @@ class Client:
             return self.status()
         if verb == "TRANSFER":
             return self.transfer(*words)
+        if verb == "D":
+            return self.delete(*words)
         if verb == "R":
             value = self.read(*words)
             return value if value == "NIL" else f"OK {value}"

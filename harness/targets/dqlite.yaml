@@ -15,6 +15,7 @@ voters: 3
 client: [/usr/bin/python3, -S, "{here}/dqlite.py", "{ip}", "{port.peer}", "{data}"]
 after-start:
   once: [/usr/bin/python3, -S, "{here}/dqlite.py", "{first.ip}", "{port.peer}", "{data}", create]
+delete: client
 leader: client
 # dqlite reports no applied index, so neither a membership change nor a digest could be confirmed. It has no local reads and no
 # snapshot command, and the demo always keeps 8,192 entries after a snapshot.

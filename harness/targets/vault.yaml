@@ -72,7 +72,7 @@ read:
   headers: &token {X-Vault-Token: "{saved.token}"}
   answers:
     - {status: 200, then: ok, value: /data/data/value, revision: /data/metadata/version}
-    - {status: 404, matches: '"errors":\[\]', then: absent}
+    - {status: 404, matches: '"errors":\[\]|"destroyed":true', then: absent}
     - {status: 307, then: redirect}
 # A standby also answers 307 when it has forwarded the request and got no reply, so the write may have happened.
 write:
@@ -81,6 +81,15 @@ write:
   body: '{"data": {"value": {value.json}}}'
   answers:
     - {status: 200, then: ok}
+    - {status: 307, then: info}
+    - {status: 503, matches: Vault is sealed, then: fail}
+# A soft delete depends on the clocks, and deleting the metadata is not atomic. The keys that tests delete have few versions.
+delete:
+  request: POST /v1/test/destroy/{key}
+  headers: *token
+  body: '{"versions": [1, 2, 3]}'
+  answers:
+    - {status: 204, then: ok}
     - {status: 307, then: info}
     - {status: 503, matches: Vault is sealed, then: fail}
 cas:

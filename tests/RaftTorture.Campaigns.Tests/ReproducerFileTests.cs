@@ -18,7 +18,7 @@ public class ReproducerFileTests : ValidationFixture
     private static IEnumerable<TestCaseData> Findings() => new[]
     {
         Base with { Method = Method.Fuzz, Flags =
-            KnownFinding.FlagsOf(["members/join", "take-snapshot/leader: power-cut at disk 2"], 100) },
+            KnownFinding.FlagsOf(["members/join", "take-snapshot/leader: power-cut at disk 2"], 100), Steps = ["rename snap.#.tmp"] },
         Base with { Method = Method.Fuzz, Signature = "no-election-after-snapshot-and-power-cut", Flags = ["--episode", "walk/three"] },
         Base with { Method = Method.Rules, Flags = KnownFinding.FlagsOf(Rule.Find("durable-entry")!, 2) },
         Base with { Method = Method.Rules, Flags = KnownFinding.FlagsOf(Rule.Find("old-leader")!, 0, "one-vote/0", "up-to-date/1") },
@@ -49,6 +49,7 @@ public class ReproducerFileTests : ValidationFixture
     [TestCase("id: a\nepisodes:\n- catch-up/behind: lost at message 1", 3)]
     [TestCase("id: a\nepisodes:\n- walk/three\n- recovery/first-start", 4)]
     [TestCase("id: a\nepisodes: []", 2)]
+    [TestCase("id: a\nepisodes: [walk/three]\nsteps: [fsync log]", 3)]
     [TestCase("id: a\nrule: majority\nreproduced: 4 of 3", 3)]
     [TestCase("id: a\nrule: majority\ntrigger: [rain]", 3)]
     [TestCase("id: a\nrule: majority\nseed: -1", 3)]

@@ -176,7 +176,7 @@ public sealed class ComposeProjectTests
         var target = TargetYaml.Parse(ComposeTarget.Write(model, ["c.yaml"], "etcd"), "t.yaml");
 
         Assert.That(target.Containers.Compose!.Ports.Values.Select(ports => ports[2379]), Is.EqualTo(new[] { 2379, 12379 }));
-        Assert.That((target.Ports["peer"], target.Operations.Count, target.Leader is not null), Is.EqualTo((2380, 3, true)));
+        Assert.That((target.Ports["peer"], target.Operations.Count, target.Leader is not null), Is.EqualTo((2380, 4, true)));
     }
 
     [TestCase("compose: {file: c.yaml, nodes: [a]}\ncommand: [x]", "command has no effect with 'compose'")]

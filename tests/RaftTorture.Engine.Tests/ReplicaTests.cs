@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Execution;
 using RaftTorture.Running.TestData;
@@ -127,6 +128,29 @@ public sealed class ReplicaTests
     [TestCase(false, Validity.Unknown, "examined n1 but not n2, n3 at the end, although that was tried")]
     public async Task Pauses_make_each_node_the_leader_although_the_plan_has_none(bool canWin, Validity validity, string summary)
     {
+        var verdict = await ExamineByPausesAsync(canWin, _ => Value.Absent);
+
+        Assert.That(verdict, Has.Property("Validity").EqualTo(validity).And.Property("Summary").StartsWith(summary));
+    }
+
+    [TestCase("none", "n1 n2 n3")]
+    [TestCase("n3", "n1 n2 n3 n1 n2")]
+    public async Task Earlier_replicas_are_read_again_if_a_later_one_has_another_value(string different, string order)
+    {
+        var readers = new List<string>();
+
+        await ExamineByPausesAsync(canWin: true, leader =>
+        {
+            if (readers.LastOrDefault() != leader)
+                readers.Add(leader);
+            return leader == different ? Value.Of("uncommitted") : Value.Absent;
+        });
+
+        Assert.That(readers, Is.EqualTo(order.Split(' ')));
+    }
+
+    private static Task<Verdict> ExamineByPausesAsync(bool canWin, Func<string, Value> valueAt)
+    {
         var (nodes, leader, term) = (new[] { "n1", "n2", "n3" }, "n1", 1);
         var paused = new HashSet<string>();
         var cluster = new MemoryCluster
@@ -143,10 +167,7 @@ public sealed class ReplicaTests
             },
         };
         var plan = Paced with { Nodes = [.. nodes], Nemesis = ["paced", "clock"] };
-
-        var verdict = await ExamineInVirtualTimeAsync(plan, cluster);
-
-        Assert.That(verdict, Has.Property("Validity").EqualTo(validity).And.Property("Summary").StartsWith(summary));
+        return ExamineInVirtualTimeAsync(plan, cluster, valueAt);
     }
 
     [Test]
@@ -181,7 +202,7 @@ public sealed class ReplicaTests
         var workload = WorkloadCatalog.Create(Paced, new ReadableTestData(1));
         await cluster.StartAsync(CancellationToken.None);
         await using IClient client = cluster.OpenClient(new(0), "n1");
-        await client.InvokeAsync(new(Functions.Write, "k", Checking.Histories.Value.Of("v")), CancellationToken.None);
+        await client.InvokeAsync(new(Functions.Write, "k", Value.Of("v")), CancellationToken.None);
         var exam = ScheduleCatalog.Create(Paced).Start(workload, new(cluster.TellsStatus)).Exam!;
         var check = new ReplicaCheck(cluster, workload, exam, _ => Task.CompletedTask, TimeSpan.FromMilliseconds(200), initial ?? [])
         {
@@ -192,7 +213,7 @@ public sealed class ReplicaTests
     }
 
     /// <summary>Runs the examination's faults and reads one step at a time, 10 ms apart, so that its waits cost nothing.</summary>
-    private static async Task<Verdict> ExamineInVirtualTimeAsync(Plan plan, MemoryCluster cluster)
+    private static async Task<Verdict> ExamineInVirtualTimeAsync(Plan plan, MemoryCluster cluster, Func<string, Value> valueAt)
     {
         var workload = WorkloadCatalog.Create(plan, new ReadableTestData(1));
         var run = ScheduleCatalog.Create(plan).Start(workload, new(ReportsLeader: true) { CanPause = true });
@@ -208,7 +229,7 @@ public sealed class ReplicaTests
                 var leader = cluster.Nodes.Single(node => cluster.StatusOf(node).IsLeader);
                 var context = new Context(nowNs += 10_000_000, 0, [0, 1, 2]) { Cluster = new(leader, inForce) { Primaries = [leader] } };
                 if (run.Load.Next(context) is Step<Operation>.Emit read)
-                    run.Load.Observe(new(read.Worker, read.Item, new Completion.Ok(Checking.Histories.Value.Absent)));
+                    run.Load.Observe(new(read.Worker, read.Item, new Completion.Ok(valueAt(leader))));
                 var step = faults.Next(context);
                 if (step is Step<Fault>.Done)
                     return;

@@ -19,7 +19,7 @@ internal sealed class ClusterReuseTests
 
         var clusters = Run(search, _ => Plain);
 
-        Assert.That(clusters, Is.EqualTo(["up-to-date/0 one-vote/0 first-read/0 up-to-date/1"]));
+        Assert.That(clusters, Is.EqualTo(["up-to-date/0 one-vote/0 first-read/0 up-to-date/1 one-vote/600"]));
         Assert.That(search.Ledger.Decide(requiresPrerequisites: true), Is.EqualTo(Validity.Valid));
     }
 
@@ -65,7 +65,7 @@ internal sealed class ClusterReuseTests
         next.Add(new TrialEnd(verdict) { Result = trial.Result });
 
         Assert.That(search.Ledger.HasDecidedSubject, Is.False);
-        Assert.That(Run(search, _ => Plain), Is.EqualTo(["one-vote/0", "first-read/0"]));
+        Assert.That(Run(search, _ => Plain), Is.EqualTo(["one-vote/0", "one-vote/600", "first-read/0"]));
     }
 
     [Test]

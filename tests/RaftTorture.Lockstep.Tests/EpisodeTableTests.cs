@@ -205,7 +205,7 @@ internal sealed class EpisodeTableTests
             RunEpisodes(Operated with { SkipsElectionsAfterPowerCut = true }, "catch-up/behind: power-cut at end", Operated);
 
         Assert.That(Symptoms.Find(verdict), Is.EqualTo(AvailabilityCheck.NoLeader));
-        Assert.That(verdict.Summary, Does.Contain("which are a majority of the voters"));
+        Assert.That(verdict.Summary, Does.Contain("which are a majority"));
     }
 
     [TestCase("transfer/equal", Validity.Valid)]
@@ -379,6 +379,7 @@ internal sealed class EpisodeTableTests
         var unbuilt = search.Episodes.Tallies.Where(tally => tally.Steps.IsEmpty).ToList();
         string[] lacking = system.ListsLearnersAsVoters ? ["members/promote"]
             : system.MinVoters > 1 ? ["members/shrink", "members/grow"] : [];
+        lacking = system.ForwardAttempts == 0 ? ["forward/lost-reply", "forward/lost-leader", .. lacking] : lacking;
         Assert.That(unbuilt.Select(each => each.Activity.Id), Is.EqualTo(lacking), string.Join('\n', unbuilt.Select(each => each.WhyNot)));
         Assert.That(unbuilt, Is.All.Property("IsUntestable").True);
     }

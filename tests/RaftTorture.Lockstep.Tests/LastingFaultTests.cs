@@ -135,7 +135,8 @@ internal sealed class LastingFaultTests
         var trial = RunEpisodes(Operated, "catch-up/far-behind: steady-writes at message 1").Trial;
 
         var messages = trial.Outcomes.Single().Steps.Count(each => each.Step.Kind == StepKind.Message);
-        Assert.That(trial.Conductor.Clients.Keys, Has.Count.EqualTo(messages).And.Count.GreaterThan(1));
+        var written = trial.Conductor.Clients.Keys.Count(key => !key.StartsWith("deleted-", StringComparison.Ordinal));
+        Assert.That(written, Is.EqualTo(messages).And.GreaterThan(1));
     }
 
     [Test]

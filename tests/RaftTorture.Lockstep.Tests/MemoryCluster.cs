@@ -62,6 +62,10 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
             FailOn = _system.FailOn is { } check ? [check] : [],
             Bounds = _system.MaxOpenFiles is { } max ? new Dictionary<string, int> { ["open-files"] = max } : [],
             HasCas = _system.HasCas,
+            CanCreate = _system.HasCas,
+            CanDelete = true,
+            DetectsDuplicates = _system.DetectsDuplicates,
+            HasLocalReads = _system.LocalRead is not null,
             CanSnapshot = _system.HasOperator,
             CanTransfer = _system.HasOperator,
             CanChangeMembers = _system.HasOperator,
@@ -76,6 +80,9 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     /// <summary>The nodes that have lost power.</summary>
     public IEnumerable<string> PowerCuts => _nodes.Values.Where(node => node.HasLostPower).Select(node => node.Name);
+
+    /// <summary>The session of each client that may resend its write.</summary>
+    public Dictionary<int, long> Sessions { get; } = [];
 
     public long SleptNs { get; private set; }
 
@@ -207,8 +214,10 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public void Cut(int connection, string node)
     {
-        _held.RemoveAll(burst => burst.Connection == connection && burst.To == node);
+        var lost = _held.FindAll(burst => burst.Connection == connection && burst.To == node);
+        _held.RemoveAll(lost.Contains);
         Close(_connections[connection], node);
+        _nodes[node].LoseConnection(lost.Exists(burst => burst.Taken > Clients.LargeBytes / 2));
     }
 
     public void LimitBuffers(int? bytes) => _bufferBytes = bytes;
@@ -222,7 +231,11 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         _nodes[node].IsUp && !(_system.HasNoStatusWithoutLeader && _nodes[node].Replica.Leader is null) ? _nodes[node].Report : null;
 
     public IReadOnlyList<Value>? ReadLocally(string node, IReadOnlyList<string> keys) => _system.LocalRead is not { } read ? null
-        : [.. keys.Select(key => read(_nodes[node].Replica.AppliedValue(key)) is { } value ? Value.Of(value) : Value.Absent)];
+        : [.. keys.Select(key => read(_nodes[node].State.Read(key, _nodes[node].Replica.AppliedValue(key))))
+            .Select(value => value is null ? Value.Absent : Value.Of(value))];
+
+    public (string Position, string Value)? AskDigest(string node) =>
+        _nodes[node].IsUp ? ($"{_nodes[node].Replica.AppliedIndex}", _nodes[node].Digest) : null;
 
     public MemberList? AskMembers(string node) => _nodes[node].Members;
 
@@ -262,7 +275,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     public Request Send(string node, Operation operation, bool isSlow)
     {
         var request = new Request(node, operation);
-        _history.Add(_invocations[request] = new HistoryEvent
+        var invocation = new HistoryEvent
         {
             Index = _history.Count,
             TimeNs = ElapsedNs,
@@ -272,7 +285,9 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
             Key = operation.Key,
             Value = operation.Value,
             Node = node,
-        });
+        };
+        if (!operation.IsResent)
+            _history.Add(_invocations[request] = invocation);
         if (isSlow)
             _slow = (request, _nodes[node].Leads);
         else
@@ -499,6 +514,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         private int _written = greeting, _taken;
 
         public int Step => step;
+
+        public int Taken => _taken;
 
         public override int Bytes => _written - _taken;
 

@@ -36,6 +36,15 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     private string[] _forgotten = [];
     private Configuration? _committed;
     private Exception? _crash;
+    private Term? _busyInTerm;
+    private readonly List<Message.VoteReply> _votes = [];
+
+    /// <summary>The writes that wait for their session, by the request that opens it.</summary>
+    private readonly Dictionary<long, Request> _opening = [];
+    private readonly Queue<Request> _opened = new();
+
+    /// <summary>The writes that it has forwarded, each with the request that the leader has.</summary>
+    private readonly List<(Request Write, Request AtLeader, int Attempt)> _forwarded = [];
 
     public string Name => $"{id}";
 
@@ -47,7 +56,10 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     public Incarnation Incarnation => _storage.Incarnation;
 
     public string Digest => Name == system.Witness ? "empty"
-        : system.FalseDigest?.Invoke(Name) ?? $"{Replica.DataHash - (ulong)_lostEntries:x}{(system.DigestHasNodeName ? Name : "")}";
+        : system.FalseDigest?.Invoke(Name) ?? $"{Replica.DataHash - (ulong)_lostEntries:x}{State.Digest}"
+        + (system.DigestHasNodeName ? Name : "");
+
+    public ServedState State => field ??= new(system.Damage, key => Replica.AppliedValue(key));
 
     public int OpenFiles { get; private set; }
 
@@ -143,6 +155,10 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             _disk.Kill();
         foreach (var request in _asked.Values.Select(each => each.Request).Concat(_unapplied.Select(each => each.Request)))
             cluster.Complete(request, new Completion.Unknown("connection reset"));
+        State.Restart(_asked.Values.Select(each => each.Request).Where(each => each.Operation.F == Functions.Write));
+        _forwarded.ForEach(each => cluster.Complete(each.Write, new Completion.Unknown("connection reset")));
+        _forwarded.Clear();
+        _busyInTerm = null;
         _asked.Clear();
         _unapplied.Clear();
         return isTorn;
@@ -157,6 +173,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     public void Tick(long ns)
     {
         (_wasAskedToVote, _hasHeardNewLeader) = (_wasAskedToVote && ns == 0, _hasHeardNewLeader && ns == 0);
+        if (ns > 0)
+            State.Tick();
         _stalledMs = _isHanging ? _stalledMs + (ns / 1_000_000) : 0;
         if (_stalledMs > system.ExitsAfterDiskStallMs || (IsUp && system.ExitsWhenRemoved && cluster.Leader?.Members?.Has(Name) is false))
             Exit();
@@ -220,16 +238,38 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         if (system.RestoresOldSnapshots && message is Message.InstallSnapshot old && old.Snapshot.Index < Replica.AppliedIndex)
             _lostEntries = Replica.AppliedIndex.Value - old.Snapshot.Index.Value;
         isRefused |= system.SkipsElectionsAfterPowerCut && HasLostPower && message is Message.RequestVote or Message.VoteReply;
-        if (!isRefused)
+        isRefused |= message is Message.InstallSnapshot && _busyInTerm == message.Term;
+        isRefused |= system.IgnoresOldPreVotes && message is Message.RequestVote { IsPreVote: true } && message.Term < Replica.Term;
+        if (message is Message.InstallSnapshot)
+            State.ReceiveSnapshot(cluster.History.Where(e => e is { F: Functions.Write, Value: Value.Nil }).Select(e => e.Key!));
+        if (FindEarlierVote(message) is { } vote)
+            cluster.Transmit(this, vote with { Term = message.Term });
+        else if (!isRefused)
             Handle(new Batch([new Received(message, sender)], []));
+        foreach (var each in _forwarded.FindAll(e => !e.AtLeader.IsOpen && e.AtLeader.Node == $"{message.From}").Where(_forwarded.Remove))
+            cluster.Complete(each.Write, each.AtLeader.Completion!);
+        while (_opened.TryDequeue(out var opened))
+            Ask(opened);
         while (!QueuesWrites && _queuedWrites.TryDequeue(out var write))
         {
             if (write.IsOpen)
-                Ask(write);
+                Ask(write, hasHeardPeer: true);
         }
     }
 
-    public void Ask(Request request)
+    /// <summary>Gives up on the writes that it has forwarded, or forwards them again.</summary>
+    /// <param name="isMidMessage">Whether a part of a large message has arrived.</param>
+    public void LoseConnection(bool isMidMessage)
+    {
+        _busyInTerm = isMidMessage && system.StaysBusyWithSnapshot ? Replica.Term : _busyInTerm;
+        foreach (var (write, _, attempt) in _forwarded.ToList().Where(_forwarded.Remove))
+        {
+            if (!TryForward(write, attempt + 1))
+                cluster.Complete(write, new Completion.Unknown("the leader did not answer"));
+        }
+    }
+
+    public void Ask(Request request, bool hasHeardPeer = false)
     {
         var (number, operation) = (++_requests, request.Operation);
         (_askedMs, OpenFiles) = (NowMs, OpenFiles + 1);
@@ -239,7 +279,17 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             return;
         }
 
-        if (request.IsWrite && QueuesWrites)
+        if (request.IsWrite && TryForward(request, attempt: 1))
+            return;
+        if (operation.ClientId is { } client && !cluster.Sessions.ContainsKey(client))
+        {
+            _opening[number] = request;
+            Handle(new Batch([], [new ClientRequest.Write(number, new LogCommand.OpenSession(TtlMs: 3_600_000))]));
+            return;
+        }
+
+        var waitsForLearner = system.WaitsForLearner && !hasHeardPeer && Replica.Configuration.Voters.Length == 1 && Learners.Any();
+        if (request.IsWrite && (QueuesWrites || waitsForLearner))
         {
             _queuedWrites.Enqueue(request);
             return;
@@ -252,8 +302,9 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         ClientRequest asked = (operation.F, operation.Value) switch
         {
             (Functions.Write, Value.Text text) => Write(new KvCommand.Put(operation.Key, text.Content)),
-            (Functions.Cas, Value.Items { Content: [Value.Text expected, Value.Text next] }) =>
-                Write(new KvCommand.Cas(operation.Key, expected.Content, next.Content)),
+            (Functions.Write, Value.Nil) => Write(new KvCommand.Delete(operation.Key)),
+            (Functions.Cas, Value.Items { Content: [var expected, Value.Text next] }) =>
+                Write(new KvCommand.Cas(operation.Key, (expected as Value.Text)?.Content, next.Content)),
             (Commands.Snapshot, _) => new ClientRequest.Snapshot(number),
             (Commands.Transfer, _) => new ClientRequest.Transfer(number, member),
             (Commands.Remove, _) => new ClientRequest.ChangeMembers(number, new MembershipChange.Remove(member)),
@@ -262,10 +313,14 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             _ => new ClientRequest.Read(number, operation.Key),
         };
         Handle(new Batch([], [asked]));
+        if (operation.F == Commands.Snapshot)
+            State.TakeSnapshot();
         if (operation.F == Commands.Snapshot && system.DropsMemberAtSnapshot)
             Change(new MembershipChange.Remove(members.Last(each => each != id)));
 
-        ClientRequest Write(KvCommand command) => new ClientRequest.Write(number, new LogCommand.Once(command));
+        ClientRequest Write(KvCommand command) => new ClientRequest.Write(
+            number,
+            operation.ClientId is { } own ? new LogCommand.InSession(cluster.Sessions[own], 1, command) : new LogCommand.Once(command));
     }
 
     public void Accept(Request command, int delayMs)
@@ -305,18 +360,26 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             QuietUntilMs = NowMs + system.QuietAfterTimeoutMs;
         if (message is Message.VoteReply { IsGranted: true })
             _votedMs = NowMs;
+        if (message is Message.VoteReply { IsGranted: true, IsPreVote: false } vote && system.KeepsEarlierVote)
+            _votes.Add(vote);
         cluster.Transmit(this, message);
     }
 
     void IOutbox.Answer(long requestId, ClientAnswer answer)
     {
+        if (_opening.Remove(requestId, out var write) && answer is ClientAnswer.Done { Result: KvResult.SessionOpened opened })
+        {
+            cluster.Sessions[write.Operation.ClientId!.Value] = opened.Session;
+            _opened.Enqueue(write);
+        }
+
         if (!_asked.Remove(requestId, out var asked) || (system.ForgetsRequestsWhenDeposed && !Leads && asked.SinceMs < NowMs))
             return;
         var isRead = asked.Request.Operation.F == Functions.Read;
         Completion completion = answer switch
         {
             ClientAnswer.Done { Result: KvResult.Done done } when isRead =>
-                new Completion.Ok(done.Value is null ? Value.Absent : Value.Of(done.Value)),
+                new Completion.Ok(State.Read(asked.Request.Operation.Key, done.Value) is { } value ? Value.Of(value) : Value.Absent),
             ClientAnswer.Done { Result: KvResult.CasMiss miss } =>
                 new Completion.Fail(HistoryEvent.CasMiss, miss.Observed is null ? Value.Absent : Value.Of(miss.Observed)),
             ClientAnswer.Done or ClientAnswer.Accepted => new Completion.Ok(asked.Request.Operation.Value),
@@ -342,6 +405,21 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     void IOutbox.Warn(string sentence)
     {
+    }
+
+    private Message.VoteReply? FindEarlierVote(Message message) =>
+        message is Message.RequestVote { IsPreVote: false } && message.Term == Replica.Term
+            ? _votes.Find(vote => vote.To == message.From && vote.Term.Value == message.Term.Value - 1)
+            : null;
+
+    /// <summary>The leader gets the write at once. Its reply arrives with its next message.</summary>
+    private bool TryForward(Request write, int attempt)
+    {
+        if (attempt > system.ForwardAttempts || Leads || cluster.Leader is not { } leader || $"{Replica.Leader}" != leader.Name)
+            return false;
+        _forwarded.Add((write, new Request(leader.Name, write.Operation), attempt));
+        leader.Ask(_forwarded[^1].AtLeader);
+        return true;
     }
 
     private void Open()

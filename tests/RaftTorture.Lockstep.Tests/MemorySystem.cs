@@ -56,6 +56,7 @@ internal sealed record MemorySystem(string Name)
         new("a silent voter is demoted") { DemotesAfterMs = 1000 },
         new("a silent voter is removed") { RemovesAfterMs = 1000 },
         new("no timer fires while a write to a peer blocks") { BlocksInWrites = true },
+        new("followers that forward writes") { ForwardAttempts = 1 },
         new("at least two voters") { MinVoters = 2 },
         new("a transfer that only makes the leader step down") { IgnoresSuccessor = true },
         new("the length of the log as the applied index") { ReportsLogLength = true, HasDigests = false },
@@ -269,6 +270,14 @@ internal sealed record MemorySystem(string Name)
     /// <summary>An entry of <c>fail-on</c>.</summary>
     public string? FailOn { get; init; }
 
+    public bool DetectsDuplicates { get; init; } = true;
+
+    /// <summary>How often a follower forwards a write. A second attempt after a lost reply is a bug.</summary>
+    public int ForwardAttempts { get; init; }
+
+    /// <summary>How the state that a node serves differs from its replica's, until it restarts.</summary>
+    public StateDamage Damage { get; init; }
+
     public ReplicaHooks Hooks { get; init; } = ReplicaHooks.None;
 
     /// <summary>A bug that the replica's hooks cannot express: a node takes such replies of an earlier term for current ones.</summary>
@@ -336,6 +345,18 @@ internal sealed record MemorySystem(string Name)
 
     /// <summary>Another one: <see cref="MaxClockSkewMs"/> compares monotonic clocks, which nobody can synchronize.</summary>
     public bool IgnoresWallClock { get; init; }
+
+    /// <summary>A bug: a node also grants its vote to the candidate that had it in the previous term.</summary>
+    public bool KeepsEarlierVote { get; init; }
+
+    /// <summary>A bug: the only voter appends a write only when it hears from its learner.</summary>
+    public bool WaitsForLearner { get; init; }
+
+    /// <summary>A bug: after a snapshot transfer broke off, a node ignores snapshots until it restarts or the term changes.</summary>
+    public bool StaysBusyWithSnapshot { get; init; }
+
+    /// <summary>A bug: a node ignores a PreVote request from an earlier term, so the sender never learns the current one.</summary>
+    public bool IgnoresOldPreVotes { get; init; }
 
     public MemorySystem With(string mutant) => this with { Hooks = MutantCatalog.Find(mutant)!.Hooks };
 

@@ -53,13 +53,14 @@ internal sealed class ReplayTests
     }
 
     [Test]
-    public void The_neighbouring_steps_are_tried_before_a_finding_counts_as_fixed()
+    public void Every_message_is_tried_before_a_finding_counts_as_fixed()
     {
         var played = new List<string>();
 
         Replay(Plain, played, Known("catch-up/behind: lost at message 2"));
 
-        Assert.That(played.Select(episode => episode[^1]), Is.EqualTo("231422"));
+        var messages = EpisodeTableTests.RunEpisodes(Plain, "catch-up/behind").Trial.Outcomes[0].Steps.Where(each => each.Bytes > 0);
+        Assert.That(played, Is.SupersetOf(messages.Select(each => $"catch-up/behind: lost at {each.Step}")).And.Count.GreaterThan(4));
     }
 
     [TestCase(1.0, 3)]
@@ -68,7 +69,7 @@ internal sealed class ReplayTests
         Assert.That(Replay(Plain, Known(PowerCut) with { RepeatShare = share }).Single().Passed, Is.EqualTo(passes));
 
     [Test]
-    public void An_interrupted_replay_at_a_neighbouring_step_does_not_count_as_tried()
+    public void An_interrupted_replay_at_another_step_does_not_count_as_tried()
     {
         var search = new FuzzSearch(Three, new EpisodeSearch([], seed: 1), replays: [Known("catch-up/behind: lost at message 1")]);
         MemoryCluster.Sweep(search, _ => Plain, Plain.Measure(), (_, _) => true);
@@ -77,18 +78,6 @@ internal sealed class ReplayTests
         MemoryCluster.Sweep(search, _ => Plain, Plain.Measure());
 
         Assert.That(search.ReplayResults.Single().Passed, Is.Zero);
-    }
-
-    [TestCase(2, 3)]
-    [TestCase(4, 0)]
-    public void A_fault_that_no_longer_fires_at_its_step_is_replayed_at_a_neighbour_where_it_does(int firesAt, int passes)
-    {
-        var replay = new EpisodeReplay([Known("catch-up/behind: torn-gap at disk 1")]);
-
-        while (replay.WantsTrial(0) && replay.Begin() is ([var episode], var isNeighbour))
-            replay.End(isNeighbour, [new(episode, episode.Faults[0].Step.Number == firesAt ? null : "no write was torn")], [], null);
-
-        Assert.That(replay.Results(new([])).Single().Passed, Is.EqualTo(passes));
     }
 
     [Test]

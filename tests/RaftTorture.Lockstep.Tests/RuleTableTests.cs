@@ -36,6 +36,7 @@ internal sealed class RuleTableTests
         Mutant("deposed-answer", "K07"),
         Mutant("deposed-answer", "C12"),
         ("deposed-append", "the role is checked too early", system => system with { TrustsRoleAtFirstByte = true }),
+        Mutant("retried-write", "K01"),
         ("late-snapshot", "an old snapshot is restored", system => system with { RestoresOldSnapshots = true }),
         ("snapshot-conflict", "a longer log is kept", system => system with { IgnoresSnapshotWithinLog = true }),
     ];

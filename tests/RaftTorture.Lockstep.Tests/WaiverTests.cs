@@ -51,6 +51,7 @@ internal sealed class WaiverTests
         [Waivers.DigestConstant] = new(Plain with { FalseDigest = _ => "" }),
         [Waivers.DigestsDiffer] = new(Plain with { DigestHasNodeName = true }),
         [Waivers.WitnessDigest] = new(Basic with { Witness = "n3" }),
+        [Waivers.TransientStates] = new(Operated with { Damage = StateDamage.RestoresLate }, "install-snapshot/behind: power-cut at end"),
         [Waivers.NoMemberLists] = new(Plain with { ListsOnlyAsLeader = true }),
         [Waivers.MemberListsDiffer] = new(Plain with { ListsOnlyPeers = true }),
         [Waivers.ChangeMayBeUndone] = new(Basic with { RemovalPollMs = 12_000 }, "members/remove-fourth")

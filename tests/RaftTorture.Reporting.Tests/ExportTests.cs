@@ -117,6 +117,7 @@ public class ExportTests
             Event(3, EventType.Invoke, "cas", Value.Cas(Value.Of(5), Value.Of(6))),
             Event(4, EventType.Fail, "cas", Value.Cas(Value.Of(5), Value.Of(6))),
             Event(5, EventType.Ok, "read", Value.Of("1-red")),
+            Event(6, EventType.Invoke, "write", Value.Absent) with { Key = "deleted" },
         ];
 
         Assert.That(ElleHistory.Lines(history), Is.EqualTo(new[]

@@ -123,6 +123,17 @@ public class OccurrencesTests
         Assert.That(Occurrences.FromEpisodes(trial, failure, trigger, Occurrence.At("", "", "")).Title, Does.EndWith(ending));
     }
 
+    [TestCase("WARNING: DATA RACE", 2)]
+    [TestCase("panic: while closing", 1)]
+    public void A_crash_includes_its_last_log_lines_but_not_a_data_race(string line, int findings)
+    {
+        NodeFailure[] seen = [new("n1", 2) { ExitCode = 2, Error = "panic: bad index" }, new("n1", 1) { Log = [line], Error = line }];
+
+        var run = Verdict.Compose("run", [new("nodes", Validity.Invalid, "n1 failed") { NodeFailures = seen }]);
+
+        Assert.That(TrialFailure.CrashesIn(run).Count(), Is.EqualTo(findings));
+    }
+
     private static Occurrence InRule(int writes, bool isBroken)
     {
         var trial = Enumerable.Range(1, writes).Aggregate(new ScriptedRun(), (run, n) => run.Write("n1", "k", n, at: n / 10.0))

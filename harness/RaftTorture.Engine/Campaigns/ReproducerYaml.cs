@@ -35,6 +35,7 @@ internal static partial class ReproducerYaml
             ("trigger", classes is null ? null : new YamlSequenceNode(classes) { Style = SequenceStyle.Flow }),
             ("episodes", replay is { Episodes.IsEmpty: false } ? new YamlSequenceNode(replay.Episodes.Select(each => Quoted($"{each}")))
                 : null),
+            ("steps", finding.Steps is { } steps ? new YamlSequenceNode(steps.Select(Quoted)) : null),
             ("snapshot-threshold", Text(replay?.SnapshotThreshold)),
             ("rule", Text(replay?.Rule?.Name)),
             ("trial", Text(replay?.Trial)),
@@ -57,7 +58,7 @@ internal static partial class ReproducerYaml
     public static KnownFinding Parse(string yaml, string file, CampaignPlan plan)
     {
         var fields = new YamlFieldReader(file, "a reproducer", YamlFile.RootOf(yaml, file))
-            .Only(["id", "title", "trigger", .. Tests, "snapshot-threshold", "trial", "after-rules", "seed", "reproduced"]);
+            .Only(["id", "title", "trigger", .. Tests, "steps", "snapshot-threshold", "trial", "after-rules", "seed", "reproduced"]);
         var id = fields.Demand("id");
         if (!Id().IsMatch(id))
             throw fields.Refusal("id", "must contain only lowercase letters, digits and dashes");
@@ -72,7 +73,7 @@ internal static partial class ReproducerYaml
         };
         finding = test switch
         {
-            "episodes" => finding with { Method = Method.Fuzz, Flags = EpisodeFlags(fields, file) },
+            "episodes" => WithSteps(finding with { Method = Method.Fuzz, Flags = EpisodeFlags(fields, file) }, fields),
             "rule" => finding with { Method = Method.Rules, Flags = RuleFlags(fields) },
             "plan" => finding with { Method = Method.Run, Plan = PlanOf(fields) },
             "run" => WithRun(finding, fields.Fields("run")!),
@@ -123,6 +124,14 @@ internal static partial class ReproducerYaml
             ? throw YamlFieldReader.Refusal(file, item, $"'{text}' must come first")
             : text);
         return [.. KnownFinding.FlagsOf(episodes, fields.Number("snapshot-threshold"))];
+    }
+
+    private static KnownFinding WithSteps(KnownFinding finding, YamlFieldReader fields)
+    {
+        var faults = StepSearch.NumberedFaults(finding.ToReplay().Episodes).Count();
+        return !fields.Has("steps") ? finding
+            : fields.Texts("steps") is var steps && steps.Length == faults ? finding with { Steps = steps }
+            : throw fields.Refusal("steps", $"needs an entry for each fault at a numbered step ({faults}): correct it, or leave it out");
     }
 
     private static string[] RuleFlags(YamlFieldReader fields)

@@ -19,6 +19,7 @@ public static class StandaloneFindings
         {
             Method = plan.IsFuzz ? Method.Fuzz : Method.Rules,
             Flags = seen.ReplayFlags,
+            Steps = seen.ReplaySteps,
             Rate = seen.Rate,
             Title = seen.Title,
             Trigger = seen.Trigger,

@@ -65,6 +65,8 @@ internal sealed class FuzzSweep : Sweep
                 (Prerequisite.Snapshot, !has.CanSnapshot),
                 (Prerequisite.Transfer, !has.CanTransfer),
                 (Prerequisite.Cas, !has.HasCas),
+                (Prerequisite.Delete, isDescribed && !has.CanDelete),
+                (Prerequisite.Duplicates, isDescribed && !has.DetectsDuplicates),
             ];
             return all.Where(each => each.IsMissing).Select(each => each.Prerequisite);
         }
@@ -109,6 +111,7 @@ internal sealed class FuzzSweep : Sweep
             Id = Triage.IdOf(finding),
             FormerIds = [.. AllOf(finding).SelectMany(each => each.First.Observed.FormerIds).Distinct()],
             ReplayFlags = KnownFinding.FlagsOf(plan.Episodes!.Value, plan.SnapshotThreshold),
+            ReplaySteps = StepSearch.Describe(reproducer, failure.Steps.TakeLast(reproducer.Length)),
             Rate = runs > 0 ? new(failures, runs) : null,
         };
         return Occurrences.FromEpisodes(Kept(failure.Trial), failure.Observed, finding.Trigger, place);
@@ -187,5 +190,7 @@ internal sealed class FuzzSweep : Sweep
             yield return $"faults that hit a bystander, because {size}";
         if (!abilities.HasCas)
             yield return "most entries that a node skips or applies twice: that needs 'cas' in the target file";
+        if (!abilities.CanDelete)
+            yield return "deleted keys that return: that needs 'delete' in the target file";
     }
 }

@@ -22,6 +22,8 @@ internal sealed class Profiler(SystemProfile known)
 
     public void NoteAppliedIndexDips() => Profile = Profile with { AppliedOnlyRises = false };
 
+    public void NoteTransientStates() => Profile = Profile with { HasTransientStates = true };
+
     public void NoteVotersNeedTime() => Profile = Profile with { VotersNeedTime = true };
 
     public void NoteVoterWait(long ns) => Profile = Profile with { VoterWaitNs = ns };

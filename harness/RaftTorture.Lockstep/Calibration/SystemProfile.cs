@@ -113,6 +113,9 @@ internal sealed record SystemProfile
     /// <summary>Why the digests that nodes report prove nothing; null if they work, or if there are none.</summary>
     public string? DigestProblem { get; init; }
 
+    /// <summary>Whether a node's state has differed from the others at the same position, but only until it had caught up.</summary>
+    public bool HasTransientStates { get; init; }
+
     /// <summary>Whether several nodes list the members, and agree on them while nothing happens.</summary>
     public bool AreMembersComparable { get; init; }
 
@@ -201,6 +204,7 @@ internal sealed record SystemProfile
         PreVotesKeepTerm = PreVotesKeepTerm ?? after.PreVotesKeepTerm,
         AddsBeforeStart = AddsBeforeStart ?? after.AddsBeforeStart,
         ListsCommittedRemovals = ListsCommittedRemovals || after.ListsCommittedRemovals,
+        HasTransientStates = HasTransientStates || after.HasTransientStates,
         DropsVoters = DropsVoters || after.DropsVoters,
         ShrinksToOne = ShrinksToOne ?? after.ShrinksToOne,
         Warnings = Warnings.Union(after.Warnings),
@@ -212,6 +216,7 @@ internal sealed record SystemProfile
     {
         SnapshotEntries = SnapshotEntries == 0 ? 0 : null,
         FailsAfterPowerCut = false,
+        HasTransientStates = false,
         CommandNs = CommandNs.RemoveRange(CommandNs.Where(each => each.Value is null).Select(each => each.Key)),
         ShrinksToOne = ShrinksToOne is true ? true : null,
     };

@@ -42,14 +42,14 @@ internal static class AvailabilityCheck
         var expectsChange = c.IsSearching && !isRepeat && (change is not null || (c.Profile.DropsVoters && MayHaveUnlistedChange()));
         var deadline = new Deadline(c) { WaitsInRealTime = !expectsChange };
         var write = new ProbeWrite(c, deadline);
-        var ofVoters = voters is null ? "" : $" of the voters {Names(voters)}";
+        var which = voters is [_] ? "is the only voter" : $"are a majority{(voters is null ? "" : $" of the voters {Names(voters)}")}";
         try
         {
             while (!write.IsOkAt(majority))
             {
                 if (change?.IsListed() is true || (deadline.HasPassedElection && HasLostMajority()))
                     return GiveUp();
-                deadline.Tick(majority, () => $"no write succeeded at {Names(majority)}, which are a majority{ofVoters}");
+                deadline.Tick(majority, () => $"no write succeeded at {Names(majority)}, which {which}");
             }
 
             if (c is { IsCalibrated: true, QuorumProblem: null })
@@ -138,7 +138,8 @@ internal static class AvailabilityCheck
         c.Links.AreKept = false;
     }
 
-    private static void Require(Conductor c, Member[] majority, Member[] voters, OpenChange? change)
+    /// <summary>Requires a write from these voters alone, unless calibration never saw exactly a majority commit.</summary>
+    public static void Require(Conductor c, Member[] majority, Member[] voters, OpenChange? change)
     {
         if (!c.Profile.IsNeverWhole)
             c.TryAwaitWrite(majority, voters, change);

@@ -7,7 +7,8 @@ namespace RaftTorture.Lockstep;
 /// <summary>Makes each node the leader and reads the keys there, so that a wrong state of any replica gets into the history.</summary>
 /// <remarks>
 /// A node need not lead if its local reads agree with the leader's responses. If they differ, it leads after all, so no verdict depends
-/// on a local read that may be stale.
+/// on a local read that may be stale. A node is read again if a later one has other values, because the history would otherwise look as
+/// if an indeterminate write had taken effect in between.
 /// </remarks>
 internal static class LeaderReadCheck
 {
@@ -23,14 +24,21 @@ internal static class LeaderReadCheck
             : "A client reads the keys from each node, which is made the leader for that if necessary.");
         string[] keys = [.. KeysOf(c).DefaultIfEmpty(Clients.UnreadKey)];
         var (firstGap, values) = ((string?)null, new List<Value>());
-        foreach (var (index, node) in readers.Index())
+        var answers = new Dictionary<Member, Value[]>();
+        var outdated =
+            readers.Where(node => values.Count == keys.Length && answers.GetValueOrDefault(node)?.SequenceEqual(values) is false);
+        foreach (var (index, node) in readers.Concat(outdated).Index())
         {
             var isElected = electsOne && index == 1;
             var agrees = !isElected && values.Count == keys.Length && c.Cluster.ReadLocally(node.Name, keys)?.SequenceEqual(values) is true;
             var gap = agrees ? null
                 : c.TryMakeLeader(node, mayTransfer: !isElected) ? ReadKeys(c, node, keys, values)
                 : $"{node} did not become the leader";
-            if (gap is not null && c.Profile.NonLeaders.Contains(node.Name) && c.WhyInconclusive is null)
+            if (gap is null)
+                answers[node] = [.. values];
+            if (gap is not null && index >= readers.Length)
+                firstGap = c.WhyInconclusive ??= $"{node} and a later leader returned different values, and then {gap}";
+            else if (gap is not null && c.Profile.NonLeaders.Contains(node.Name) && c.WhyInconclusive is null)
                 c.Checks.Waive(Waivers.NeverLeads, node.Name);
             else if (gap is not null && areDigestsEnough && index > 0)
                 c.Checks.Waive(Waivers.NotElected);

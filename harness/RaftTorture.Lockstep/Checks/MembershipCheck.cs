@@ -31,6 +31,10 @@ internal sealed class MembershipCheck(Conductor c, MembershipChanges changes)
 
         // A system may complete a change by itself, long after the request.
         var change = changes.Open.Any(each => each.Stage != Stage.Empty || each.Attempts > 0) ? new OpenChange(IsListed, Completes) : null;
+
+        // One or two voters have no smaller majority to try, but they must not depend on a learner.
+        if (voters.Length <= 2 && list.Learners.Count > 0 && changes.Open.All(each => each.Stage != Stage.Removing))
+            AvailabilityCheck.Require(c, voters, voters, change);
         leader = AvailabilityCheck.RequireWithLeader(c, leader, voters, change);
         leader = AvailabilityCheck.RequireWithoutLeader(c, leader, voters, change);
         AvailabilityCheck.RequireWithLeader(c, leader, voters, change);

@@ -45,7 +45,9 @@ internal sealed class QuorumCheck(Conductor c) : IClusterCheck
             case ClusterEvent.Delivered({ Bytes: > 0 } burst):
                 _heard[(burst.From, burst.To)] = (++_deliveries, c.Named(burst.To).ClockNs);
                 break;
-            case ClusterEvent.RequestSent({ IsWrite: true } request) when IsOn(c):
+
+            // A node may answer a duplicate, or the delete of an absent key, without a new entry.
+            case ClusterEvent.RequestSent({ IsWrite: true, Operation: { IsResent: false, IsDelete: false } } request) when IsOn(c):
                 _writes[request] = _deliveries;
                 break;
             case ClusterEvent.RequestAnswered(var request):

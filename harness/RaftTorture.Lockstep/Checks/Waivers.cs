@@ -95,6 +95,10 @@ internal static class Waivers
             Question = "the state of a witness",
         }),
 
+        TransientStates = Add(new("transient-states", RestartCheck.Definition, "it differed during an activity, but not afterwards")
+        {
+            Applies = c => c.RunsEpisodes && c.Profile.HasTransientStates,
+        }),
         NoMemberLists = Add(new("no-member-lists", MemberListCheck.Definition, "at most one node reports its members")
         {
             Applies = c => c.Profile is { AreMembersComparable: false, DoMembersDiffer: false },

@@ -30,7 +30,7 @@ internal sealed class Chains(Conductor c)
     /// <summary>The minimum size of the values in the last round of each extension, which are the ones that stay in the state.</summary>
     public int LastBytes { get; set; }
 
-    /// <summary>Commits at least this many entries at a leader that talks only to these followers.</summary>
+    /// <summary>Commits at least this many entries at a leader that talks only to these followers. It also deletes a key.</summary>
     /// <param name="bytes">The size of each value; 0 for a short one.</param>
     /// <param name="elections">How many election timeouts the leader may take for each batch.</param>
     /// <returns>Whether all were committed.</returns>
@@ -44,7 +44,11 @@ internal sealed class Chains(Conductor c)
             c.Awaited = $"{leader} to commit {count} writes";
             var links = new List<Request>();
             for (var round = 0; round < rounds && done + links.Count < count; round++)
-                links.AddRange(SendRound(leader, width, bytes, isLast: done + links.Count + width >= count));
+            {
+                var delete = done + links.Count + failures == 0 && width > 1 ? c.Deletes.Take() : null;
+                links.AddRange(SendRound(leader, width, bytes, isLast: done + links.Count + width >= count, delete));
+            }
+
             var areAnswered = c.Drive(leader, followers, () => !links.Exists(link => link.IsOpen), elections);
             var committed = links.Count(link => link.IsOk);
             if (!areAnswered && (committed == 0 || !leader.Leads))
@@ -65,20 +69,25 @@ internal sealed class Chains(Conductor c)
         TryExtend(leader, followers, count, bytes), $"{leader} did not commit {count} writes with {Member.Names(followers)}");
 
     /// <summary>Sends the next link of the first <paramref name="width"/> chains, and does not wait for the responses.</summary>
-    public Request[] SendRound(Member leader, int width = Count, int bytes = 0, bool isLast = true)
+    /// <param name="delete">Is sent in the same step; null for none.</param>
+    public Request[] SendRound(Member leader, int width = Count, int bytes = 0, bool isLast = true, Operation? delete = null)
     {
         bytes = Math.Max(bytes, isLast ? LastBytes : 0);
         Operation[] links = [.. _chains.Take(width).Select((chain, n) => NextLink(chain, IsLarge(n) ? Clients.TearingBytes : bytes))];
+        Operation[] extra = delete is null ? [] : [delete];
         Request[] requests;
         if (width > 1 && links[0] is { F: Functions.Cas, Key: var key })
         {
             var decoy = new Operation(Functions.Cas, key, Value.Cas(_chains[0].Value, c.Clients.NewValue(0, Symptoms.DecoyPrefix)));
-            var others = c.Clients.SendAll(leader, [.. links[1..], decoy])[..^1];
+
+            // The delete replaces the decoy unless that is the only one, so that deletes do not move the index of a snapshot.
+            extra = delete is null || isLast ? [decoy, .. extra] : extra;
+            var others = c.Clients.SendAll(leader, [.. links[1..], .. extra])[..(width - 1)];
             requests = [.. c.Clients.SendAll(leader, links[0]), .. others];
         }
         else
         {
-            requests = c.Clients.SendAll(leader, links);
+            requests = c.Clients.SendAll(leader, [.. links, .. extra])[..width];
         }
 
         foreach (var (chain, request) in _chains.Zip(requests))

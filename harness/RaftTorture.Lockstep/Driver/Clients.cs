@@ -95,6 +95,10 @@ internal sealed class Clients(Conductor conductor, long seed)
     public Request Write(Member node, string key, int bytes = 0, bool isSlow = false) =>
         Send(node, new Operation(Functions.Write, key, NewValue(bytes)), isSlow);
 
+    /// <summary>Writes a new key during a fault. If possible it uses a compare-and-set, which misses when it is applied again.</summary>
+    public Request Create(Member node, string key) => !Cluster.Abilities.CanCreate ? Write(node, key)
+        : Send(node, new Operation(Functions.Cas, key, Value.Cas(Value.Absent, NewValue(0))), isSlow: false);
+
     /// <summary>Sends operations in one step, which is much faster than one after the other. They may take effect in any order.</summary>
     public Request[] SendAll(Member node, params Operation[] operations) =>
         Open(node, operations, () => Cluster.SendAll(node.Name, operations));
@@ -147,7 +151,7 @@ internal sealed class Clients(Conductor conductor, long seed)
 
     private static string Shorten(string value) => value.Length > 16 ? $"{value[..12]}…" : value;
 
-    private static string Describe(Operation operation) => $"{operation.F} {operation.Key}";
+    private static string Describe(Operation operation) => $"{(operation.IsResent ? "resent " : "")}{operation.Name} {operation.Key}";
 
     private Request Send(Member node, Operation operation, bool isSlow)
     {

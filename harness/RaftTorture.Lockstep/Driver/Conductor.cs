@@ -17,7 +17,7 @@ internal sealed class Conductor
         (Network, Processes, Disks, Status) = (new(this), new(this), new(this), new(this));
         All = [.. plan.Nodes.Select(name => new Member(name, Status.Refresh))];
         Clients = new Clients(this, plan.Seed);
-        (Chains, StatusLag) = (new Chains(this), new StatusLag(this));
+        (Chains, Deletes, StatusLag) = (new Chains(this), new Deletes(this), new StatusLag(this));
         (Links, Supervisor, Checks) = (new LinkFaults(this), new Supervisor(this), new ClusterChecks(this));
     }
 
@@ -36,6 +36,8 @@ internal sealed class Conductor
     public Clients Clients { get; }
 
     public Chains Chains { get; }
+
+    public Deletes Deletes { get; }
 
     public LinkFaults Links { get; }
 

@@ -154,6 +154,9 @@ internal interface ILockstepCluster
     /// <summary>Returns the hash of each node's state with its log position; empty if the system reports none.</summary>
     IReadOnlyList<(string Node, string Position, string Value)> ReadDigests();
 
+    /// <summary>Reads one node's digest while no traffic is delivered. Returns null if the node does not answer by itself.</summary>
+    (string Position, string Value)? AskDigest(string node);
+
     /// <summary>Reads keys from a node's own state, while no traffic is delivered. The reads are not part of the history.</summary>
     /// <returns>Null if the system has no local reads, or if the node has not answered each of them by itself.</returns>
     IReadOnlyList<Value>? ReadLocally(string node, IReadOnlyList<string> keys);
@@ -196,6 +199,16 @@ internal sealed record LockstepAbilities(
     public bool ReportsFollowerTerms { get; init; } = true;
 
     public bool HasCas { get; init; } = true;
+
+    /// <summary>Whether a compare-and-set can create a key in a single request.</summary>
+    public bool CanCreate { get; init; }
+
+    public bool CanDelete { get; init; }
+
+    public bool HasLocalReads { get; init; }
+
+    /// <summary>Whether the target file declares that a resent write is applied only once.</summary>
+    public bool DetectsDuplicates { get; init; }
 
     /// <summary>Whether the target file has this operator command.</summary>
     public bool CanTransfer { get; init; }

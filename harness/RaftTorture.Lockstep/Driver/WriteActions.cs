@@ -20,12 +20,14 @@ internal static class WriteActions
     public static Request[] Write(this Conductor c, Member node, int count = 1, int bytes = 0)
     {
         Request[] requests = [.. Enumerable.Range(0, count).Select(n => c.Clients.Write(node, c.Clients.NewKey(IsReadBack(n)), bytes))];
-        if (requests[^1].IsOpen && !c.Network.Waiting([node], c.All).Any(burst => burst.HasMessage))
-            c.Tick(node); // A leader may collect entries until its next heartbeat.
-        return requests;
+        return AwaitSent(c, node, requests);
 
         bool IsReadBack(int n) => count <= MaxReadBack || n < 2 || n == count - 1;
     }
+
+    /// <summary>Like <see cref="Write"/>, for writes that are in flight during a fault. See <see cref="Clients.Create"/>.</summary>
+    public static Request[] Create(this Conductor c, Member node, int count = 1) =>
+        AwaitSent(c, node, [.. Enumerable.Range(0, count).Select(_ => c.Clients.Create(node, c.Clients.NewKey(isReadBack: true)))]);
 
     /// <summary>Writes at a leader that talks only to these followers. Ends in the step in which the last write is answered.</summary>
     /// <returns>The last write.</returns>
@@ -185,6 +187,14 @@ internal static class WriteActions
             c.Clients.Abandon(reads);
             return reads;
         }
+    }
+
+    /// <summary>Gives a node a tick unless it has sent something, because a leader may collect entries until its heartbeat.</summary>
+    private static Request[] AwaitSent(Conductor c, Member node, Request[] writes)
+    {
+        if (writes[^1].IsOpen && !c.Network.Waiting([node], c.All).Any(burst => burst.HasMessage))
+            c.Tick(node);
+        return writes;
     }
 
     private static string Describe(Request[] writes) => writes is [var only]

@@ -3,39 +3,28 @@ using System.Collections.Immutable;
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Replays the episodes that some known findings share, until they fail or have passed often enough.</summary>
-/// <remarks>
-/// A change of the system can add or remove a message or an fsync, so the faults are also tried at the neighbouring steps.
-/// </remarks>
+/// <remarks>A change of the system can add or remove messages and fsyncs, so a <see cref="StepSearch"/> must pass too.</remarks>
 internal sealed class EpisodeReplay
 {
     /// <summary>How often a fault that was not triggered is retried. Steps vary a little with the nodes' random timeouts.</summary>
     private const int MaxMisses = 4;
 
-    private static readonly int[] Shifts = [1, -1, 2, -2];
-
-    private readonly Queue<ImmutableArray<Episode>> _neighbours;
-    private readonly List<(FailureShrinker Finding, bool IsNeighbour)> _failures = [];
+    private readonly StepSearch _steps;
+    private readonly List<(FailureShrinker Finding, bool IsMoved)> _failures = [];
     private readonly int _wanted;
     private ImmutableArray<Episode> _episodes;
-    private int _passed, _missed, _running, _runningNeighbours;
+    private int _passed, _missed, _running;
     private string? _whyNot, _whyKilled;
 
-    /// <summary>The first neighbour in which every fault fired. It takes over if the faults never fire at their own steps.</summary>
-    private ImmutableArray<Episode>? _firingNeighbour;
-
+    /// <summary>The first test at other steps in which every fault fired. It takes over if they never fire at their own steps.</summary>
+    private ImmutableArray<Episode>? _firing;
     private bool _hasShifted;
 
     /// <param name="known">Findings that have the same episodes.</param>
     public EpisodeReplay(IReadOnlyList<Replay> known)
     {
         (Known, _episodes, _wanted) = (known, known[0].Episodes, known.Max(each => each.Passes));
-        var last = _episodes[^1];
-        _neighbours = new(
-            from shift in _wanted > 1 ? Shifts : []
-            from fault in last.Faults
-            where fault.Step.Kind is StepKind.Message or StepKind.Disk && fault.Step.Number + shift > 0
-            let shifted = fault with { Step = fault.Step with { Number = fault.Step.Number + shift } }
-            select _episodes.SetItem(_episodes.Length - 1, last with { Faults = last.Faults.Replace(fault, shifted) }));
+        _steps = new(_episodes, known.All(each => each.Steps.SequenceEqual(known[0].Steps)) ? known[0].Steps : [], _wanted);
     }
 
     public IReadOnlyList<Replay> Known { get; }
@@ -44,9 +33,9 @@ internal sealed class EpisodeReplay
     public int Trials { get; private set; }
 
     /// <summary>The number of episodes that must pass to show that the findings are fixed.</summary>
-    public int Cost => (_wanted + _neighbours.Count) * _episodes.Length;
+    public int Cost => (_wanted + _steps.Waiting) * _episodes.Length;
 
-    private bool HasFailed => _failures.Exists(each => !each.IsNeighbour || Known.Any(known => IsSame(known, each.Finding.First)));
+    private bool HasFailed => _failures.Exists(each => !each.IsMoved || Known.Any(known => IsSame(known, each.Finding.First)));
 
     /// <summary>Whether a failure has the symptom of a known finding. An id of an earlier version has no separate symptom.</summary>
     public static bool IsSame(Replay known, EpisodeFailure failure) =>
@@ -56,54 +45,59 @@ internal sealed class EpisodeReplay
     public bool WantsTrial(double elapsedShare)
     {
         var wanted = Known.Any(each => elapsedShare <= each.RepeatShare) ? _wanted : 1;
-        return !HasFailed && (_neighbours.Count > 0 || (_missed < MaxMisses + _passed && _passed + _running < wanted));
+        return !HasFailed && (_steps.Waiting > 0 || (_missed < MaxMisses + _passed && _passed + _running < wanted));
     }
 
-    public (ImmutableArray<Episode> Episodes, bool IsNeighbour) Begin()
+    /// <returns>The episodes to run, and their test if they belong to the <see cref="StepSearch"/>.</returns>
+    public (ImmutableArray<Episode> Episodes, StepTest? Moved) Begin()
     {
-        // No pass counts before the neighbours were tried. So they come early, in case the time is up before the last repeat.
-        var isNeighbour = Trials > 0 && _neighbours.Count > 0;
-        Trials++;
-        (_running, _runningNeighbours) = (_running + (isNeighbour ? 0 : 1), _runningNeighbours + (isNeighbour ? 1 : 0));
-        return (isNeighbour ? _neighbours.Dequeue() : _episodes, isNeighbour);
+        // No pass counts before the other steps were tried. So they come early, in case the time is up before the last repeat.
+        var moved = Trials++ > 0 && _steps.Waiting > 0 ? _steps.Begin() : null;
+        _running += moved is null ? 1 : 0;
+        return (moved?.Episodes ?? _episodes, moved);
     }
 
     /// <param name="outcomes">The outcomes of the episodes that ended without a failure.</param>
     /// <param name="abilities">Null if the cluster did not start.</param>
     public void End(
-        bool isNeighbour, IReadOnlyList<EpisodeOutcome> outcomes, IReadOnlyList<FailureShrinker> failures, LockstepAbilities? abilities)
+        StepTest? moved, IReadOnlyList<EpisodeOutcome> outcomes, IReadOnlyList<FailureShrinker> failures, LockstepAbilities? abilities)
     {
-        (_running, _runningNeighbours) = (_running - (isNeighbour ? 0 : 1), _runningNeighbours - (isNeighbour ? 1 : 0));
-        _failures.AddRange(failures.Select(finding => (finding, isNeighbour)));
+        var isMoved = moved is not null;
+        if (moved is null)
+            _running--;
+        else
+            _steps.End(moved, outcomes, failures.Select(finding => finding.Symptom).FirstOrDefault());
+
+        // A survey lacks a fault of the reproducer, so its failure is another bug, whatever the symptom.
+        if (moved is not { IsSurvey: true })
+            _failures.AddRange(failures.Select(finding => (finding, isMoved)));
         _whyKilled = abilities is { WhyNoPowerCut: not null } ? Replay.WhyKillIsNotEnough(abilities) : _whyKilled;
         if (failures.Count > 0)
             return;
         var hasPassed = outcomes.Count == _episodes.Length && outcomes.All(outcome => outcome.WhyNot is null);
-        if (isNeighbour && hasPassed)
-            _firingNeighbour ??= [.. outcomes.Select(outcome => outcome.Episode)];
+        if (isMoved && hasPassed)
+            _firing ??= [.. outcomes.Select(outcome => outcome.Episode)];
         else if (hasPassed)
             _passed++;
-        else if (!isNeighbour)
+        else if (!isMoved)
             NoteNotTriggered(outcomes);
 
         // The step may still exist and be another call now, at which the fault has no effect.
-        if (_passed == 0 && _missed >= MaxMisses && !_hasShifted && _firingNeighbour is { } shifted)
+        if (_passed == 0 && _missed >= MaxMisses && !_hasShifted && _firing is { } shifted)
             (_episodes, _missed, _hasShifted) = (shifted, 0, true);
     }
 
-    /// <summary>Returns a result for each finding. Passes count only when the neighbouring steps have been tried too.</summary>
+    /// <summary>Returns a result for each finding. Passes count only when the other possible steps have been tried too.</summary>
     public IEnumerable<ReplayResult> Results(Triage triage) =>
         from known in Known
         let same = _failures.Select(each => each.Finding).Where(finding => IsSame(known, finding.First)).ToList()
-        let whyNot = known.NeedsPowerCut && _whyKilled is not null ? _whyKilled
-            : _passed > 0 && _neighbours.Count + _runningNeighbours > 0 ? "the neighbouring steps were not all tried"
-            : null
+        let whyNot = known.NeedsPowerCut && _whyKilled is not null ? _whyKilled : _passed > 0 ? _steps.WhyIncomplete : null
         select new ReplayResult(known.Id, whyNot is null ? _passed : 0)
         {
             FailedAgainAs = same.Select(finding => triage.DoubtAbout(finding) ?? triage.IdOf(finding)).FirstOrDefault(),
             OtherFailures =
             [
-                .. _failures.Where(each => !each.IsNeighbour || Known.Any(other => IsSame(other, each.Finding.First)))
+                .. _failures.Where(each => !each.IsMoved || Known.Any(other => IsSame(other, each.Finding.First)))
                     .Select(each => each.Finding).Except(same).Select(finding => triage.DoubtAbout(finding) ?? triage.IdOf(finding))
                     .Distinct(),
             ],

@@ -63,7 +63,8 @@ internal static class EpisodeTriggers
         "catch-up/far-behind" => LogCatchUp | LargeWrites,
         "recovery/torn" => TornWrite,
         "recovery/killed" => Restart,
-        _ when activity.Name is "election" or "failover" => LeaderChange,
+        "forward/lost-reply" => NetworkFault,
+        _ when activity.Name is "election" or "failover" or "forward" or "read" => LeaderChange,
         _ => (activity.HasConflict ? LogConflict : None) | OfCommand(activity.Command) | activity.Name switch
         {
             "install-snapshot" => SnapshotInstall,

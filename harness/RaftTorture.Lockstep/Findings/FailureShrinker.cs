@@ -12,6 +12,9 @@ internal sealed record EpisodeFailure(ImmutableArray<Episode> Episodes, TrialFai
 
     /// <summary>The snapshot threshold of the trial, which its replays need too.</summary>
     public int? SnapshotThreshold { get; init; }
+
+    /// <summary>The steps that each of the episodes has reached.</summary>
+    public IReadOnlyList<IReadOnlyList<SeenStep>> Steps { get; init; } = [];
 }
 
 /// <summary>Finds the trigger of one failure by replaying, shrinking and weakening it, each time on a new cluster.</summary>

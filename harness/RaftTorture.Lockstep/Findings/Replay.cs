@@ -11,6 +11,9 @@ internal sealed record Replay(string Id, int Passes)
     /// <summary>The episodes to replay; empty if the finding belongs to a rule.</summary>
     public ImmutableArray<Episode> Episodes { get; init; } = [];
 
+    /// <summary>What the numbered step of each fault was when it failed; empty if that was not recorded.</summary>
+    public IReadOnlyList<string> Steps { get; init; } = [];
+
     public Rule? Rule { get; init; }
 
     /// <summary>The number of the rule's trial that has failed; null if that is not known.</summary>

@@ -90,6 +90,18 @@ public sealed record Activity(string Name, string Start, string Description)
         {
             Script = LeaderActivities.FailoverWhileIdle,
         },
+        new("forward", "lost-reply", "The leader commits writes that a follower has forwarded, and its replies are lost.")
+        {
+            Script = run => ClientActivities.Forward(run, losesLeader: false),
+        },
+        new("forward", "lost-leader", "The leader commits writes that a follower has forwarded, and is replaced before it replies.")
+        {
+            Script = run => ClientActivities.Forward(run, losesLeader: true), IsElection = true,
+        },
+        new("read", "new-leader", "A new leader and a lagging follower receive reads before the first commit of the term.")
+        {
+            Script = ClientActivities.ReadAtNewLeader,
+        },
         new("members", "remove", "A follower is removed.")
         {
             Script = run => MembershipActivities.Remove(run, run.Third), Command = Commands.Remove,

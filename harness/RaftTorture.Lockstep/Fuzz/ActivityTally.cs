@@ -16,9 +16,9 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     private const int MaxCountings = 30;
 
     private readonly HashSet<FaultAt> _tried = [];
-    private int _countings, _misses, _hits, _running;
+    private int _countings, _misses, _hits, _running, _testsWithoutCure;
     private long _spentNs;
-    private bool _swapsFollowers;
+    private bool _swapsFollowers, _hasComparedState;
 
     public Activity Activity => activity;
 
@@ -72,6 +72,16 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
 
     public bool WantsCounting => IsUncounted && _running == 0 && _countings < MaxCountings;
 
+    /// <summary>Whether a node's state can be compared before a restart.</summary>
+    public bool ComparesStates { get; private set; }
+
+    /// <summary>
+    /// Whether the next episode must leave the node as the activity has left it, because every test so far may have repaired it. That can
+    /// wait a little if its state was compared, but a digest may cover only the log.
+    /// </summary>
+    public bool WantsTestWithoutCure =>
+        _testsWithoutCure == 0 && !activity.IsRecovery && Turns >= (_hasComparedState ? UrgentAttempts : 0);
+
     private bool IsUncounted => Steps.IsEmpty && !IsUntestable && Failures < 3;
 
     /// <summary>Makes the episode that counts the steps. Clients may keep an activity from ending, so a third attempt has none.</summary>
@@ -100,6 +110,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     public void Take(Episode episode)
     {
         (_running, Turns) = (_running + 1, Turns + 1);
+        _testsWithoutCure += episode.AvoidsCures ? 1 : 0;
         foreach (var each in ClassesOf(episode, episode.Faults))
             each.Turns++;
     }
@@ -112,6 +123,9 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
             return;
         NoteSetup(episode, outcome);
         _hits += outcome.WhyNot is null && !episode.Faults.IsEmpty ? 1 : 0;
+        _testsWithoutCure -= episode.AvoidsCures && outcome.WhyNot is not null ? 1 : 0;
+        foreach (var each in ClassesOf(episode, outcome.Masked))
+            each.WasMasked = true;
         if (!episode.CountsSteps)
         {
             _misses += outcome.WhyNot is null ? 0 : 1;
@@ -134,7 +148,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     {
         WhyNot = IsUntestable ? WhyNot : outcome.WhyNot ?? WhyNot;
         if (outcome.WhyNot is null)
-            Count(outcome.Episode, outcome.Hits);
+            Count(outcome.Episode, outcome.Hits.Except(outcome.Masked));
         else
             Blocker = outcome.Blocker ?? Blocker;
     }
@@ -191,13 +205,16 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
         from fault in faults
         where fault.Target is not null
         let key = (fault.Kind.ClassAt(fault.Target!), fault.Target!.Class)
+        let start = episode.Start.Without(StartingState.Swap).Without(StartingState.Crash)
         from each in Classes
-        where (each.Fault, each.Step) == key && each.Start.Settings.SequenceEqual(episode.Start.Without(StartingState.Swap).Settings)
+        where (each.Fault, each.Step) == key && each.Start.Settings.SequenceEqual(start.Settings)
         select each;
 
     private void Learn(EpisodeOutcome counting, SystemProfile profile)
     {
         (Steps, Possible, IsUntestable) = (counting.Steps, counting.PossibleFaults, false);
+        (ComparesStates, _hasComparedState) = (counting.ComparesStates, !counting.HasUncheckedRestart);
+        _testsWithoutCure += counting.Episode.HasRestart ? 0 : 1;
         Faults =
         [
             .. from seen in activity.IsWalk ? [] : Steps
@@ -239,7 +256,10 @@ internal sealed class CoverageClass(string fault, string step, StartingState sta
     /// <summary>Whether it has ever failed to hit as a later fault of an episode.</summary>
     public bool WasSkipped { get; set; }
 
-    /// <summary>Whether one of its faults was seen to take effect in an episode that was checked to its end.</summary>
+    /// <summary>Whether one of its faults has hit, but a later fault or restart may have repaired the damage.</summary>
+    public bool WasMasked { get; set; }
+
+    /// <summary>Whether one of its faults took effect in an episode whose final checks could have shown the damage.</summary>
     public bool IsCovered { get; set; }
 
     /// <summary>Whether an earlier search has seen one of them hit. That is not stored for the starts at boundaries.</summary>

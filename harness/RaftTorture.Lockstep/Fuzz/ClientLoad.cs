@@ -8,6 +8,8 @@ internal sealed class ClientLoad(EpisodeRun run)
 
     private readonly Conductor _c = run.Conductor;
     private readonly List<Request> _requests = [];
+
+    /// <summary>The key of the previous round's first write. No key is written twice, because that would hide a lost write.</summary>
     private string? _key;
     private int _rounds, _messages;
 
@@ -28,15 +30,16 @@ internal sealed class ClientLoad(EpisodeRun run)
         var nodes = members.DistinctBy(node => node.ClaimsToLead).OrderBy(node => !node.ClaimsToLead).ToList();
         if (nodes is [])
             return;
-        var requests = _key is null ? "requests" : "more requests";
-        _key ??= _c.Clients.NewKey(isReadBack: true);
-        _c.AddToTimeline($"Clients send {requests} for key {_key} to {Member.Names(nodes)} without waiting for the responses.");
+        var (earlier, more) = (_key, _key is null ? "" : "more ");
+        _c.AddToTimeline($"Clients send {more}reads and writes to {Member.Names(nodes)} without waiting for the responses.");
         IsSending = true;
         foreach (var node in nodes.Where(IsMember))
         {
-            foreach (var key in _c.Chains.Keys.TakeLast(1).Prepend(_key).Where(_ => MayRead()))
+            var fresh = _c.Clients.NewKey(isReadBack: true);
+            _key = _key == earlier ? fresh : _key;
+            foreach (var key in _c.Chains.Keys.TakeLast(1).Prepend(earlier ?? _key!).Where(_ => MayRead()))
                 _requests.Add(_c.Clients.Read(node, key));
-            _requests.Add(_c.Clients.Write(node, _key));
+            _requests.Add(_c.Clients.Create(node, fresh));
         }
 
         IsSending = false;

@@ -12,7 +12,7 @@ internal sealed record EarlierEvent(string Name, TriggerClass Trigger, Action<Ep
     public static ImmutableArray<EarlierEvent> All { get; } =
     [
         new("led", TriggerClass.LeaderChange, (run, node) => MakeLeader(run.Conductor, node)),
-        new("restart", TriggerClass.PowerCut, (run, node) => run.Conductor.Processes.Restart(node, PowerTail.Metadata)),
+        new("restart", TriggerClass.PowerCut, Restart),
         new("snapshot", TriggerClass.Snapshot, TakeSnapshot, Commands.Snapshot),
         new("install", TriggerClass.SnapshotInstall, LogActivities.InstallBefore),
         new("rejoin", TriggerClass.MembershipChange, Rejoin, Commands.Remove),
@@ -50,6 +50,12 @@ internal sealed record EarlierEvent(string Name, TriggerClass Trigger, Action<Ep
     {
         Require(c.TryMakeLeader(node), $"{node} did not become the leader");
         c.AddToTimeline($"{node} is made the leader{c.ForTerm(node)}.");
+    }
+
+    private static void Restart(EpisodeRun run, Member node)
+    {
+        run.States.Compare(node);
+        run.Conductor.Processes.Restart(node, PowerTail.Metadata);
     }
 
     private static void Rejoin(EpisodeRun run, Member node) => run.Members.Reach(run.Members.Require(node), Stage.Done);

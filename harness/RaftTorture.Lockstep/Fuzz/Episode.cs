@@ -27,6 +27,9 @@ public sealed record Episode(Activity Activity, ImmutableArray<FaultAt> Faults)
     /// <summary>Whether a search learns the steps of the activity from it. No fault comes before the end then.</summary>
     internal bool CountsSteps { get; init; }
 
+    /// <summary>Whether a search has planned it without any fault or restart that could repair a damaged node.</summary>
+    internal bool AvoidsCures { get; init; }
+
     internal int MinNodes => Faults.Select(each => each.Kind.MinNodes).Append(Activity.MinNodes).Max();
 
     /// <summary>The operator commands that it uses.</summary>

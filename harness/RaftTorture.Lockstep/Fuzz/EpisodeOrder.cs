@@ -84,6 +84,8 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         // A fault during a start restarts the node, which leaves no step for a second fault.
         if (classes is [] || (activity.IsRecovery && open is [] && classes.TrueForAll(each => each.Turns >= each.Instances.Count)))
             return null;
+        if (tally.WantsTestWithoutCure && open.FindAll(each => each.Instances.Any(FitsWithoutCure)) is [_, ..] uncured)
+            return Cover(tally, uncured, FitsWithoutCure, possible);
         var isRandom = !activity.IsRecovery && !tally.IsWaiting && (_random.Below(RandomOneIn) == 0) == (open.Count > 0);
         if (!isRandom)
             return Cover(tally, open is [] ? classes : open, Fits, possible);
@@ -94,6 +96,8 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         return episode with { Start = new([.. tally.Classes[0].Start.Settings, .. episode.Start.Settings]) };
 
         bool Fits(FaultAt fault) => fitting.Contains(fault.Kind.Name);
+
+        bool FitsWithoutCure(FaultAt fault) => Fits(fault) && fault.Kind.Cure == Cure.None;
     }
 
     /// <summary>A membership change and a first start must work without a fault before a failure after one can be blamed.</summary>
@@ -111,20 +115,28 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         var lead = ChooseLead(tally, classes);
         List<FaultAt> faults = [ChooseInstance(tally, lead, fits)];
         var (first, nodes) = (faults[0].Kind, Math.Max(tally.Activity.MinNodes, faults[0].Kind.MinNodes));
+        var avoidsCures = first.Cure < Cure.Restart && (tally.WantsTestWithoutCure || lead is { WasMasked: true, IsCovered: false });
+
+        // No later fault may repair the damage of one whose class is still to be covered.
+        var maxCure = lead.IsCovered && !avoidsCures ? Cure.NewState : first.Cure;
         var laterSteps = tally.Classes.Where(each => each.Start == lead.Start && !tally.Activity.IsRecovery).GroupBy(each => each.Step)
             .SkipWhile(same => same.Key != lead.Step).Skip(1).ToList();
         foreach (var step in laterSteps.TakeWhile(_ => faults.Count < MaxFaults && !faults[^1].Kind.ComesLast))
         {
             var next = _random.Shuffle(step.Where(each => !each.IsUnreachable && each.Instances.Any(CanFollow)))
                 .MaxBy(each => (each.Turns == 0 && each.Fault == lead.Fault, Novelty(tally, each)));
-            if (next is not null)
-                faults.Add(ChooseInstance(tally, next, CanFollow));
+            if (next is null)
+                continue;
+            faults.Add(ChooseInstance(tally, next, CanFollow));
+            maxCure = next.IsCovered ? maxCure : faults[^1].Kind.Cure;
         }
 
-        return new(tally.Activity, [.. faults]) { Start = lead.Start };
+        var start = avoidsCures && tally.Activity.EndsWithRestart ? lead.Start.WithWorstCrash(CrashLimit.None) : lead.Start;
+        return new(tally.Activity, [.. faults]) { Start = start, AvoidsCures = avoidsCures };
 
         bool CanFollow(FaultAt fault) => fault.Kind is { HitsWrites: false } kind && kind.MinNodes <= nodes
-            && (kind.Prepare is null || kind.Prepare == first.Prepare) && possible.Contains(kind);
+            && (kind.Prepare is null || kind.Prepare == first.Prepare) && possible.Contains(kind)
+            && (kind.Cure <= maxCure || (fault.Step == StepId.End && tally.ComparesStates && !avoidsCures));
     }
 
     /// <summary>Chooses the class of the first fault. An early step leaves the most steps for further faults.</summary>
@@ -137,7 +149,10 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         var crashes = groups.Where(same => same.Key.Fault == FuzzFault.CrashClass)
             .Select(same => same.Where(each => each.Turns == 0).ToList())
             .FirstOrDefault(open => open.Exists(each => !each.WasSkipped) || open.Count > FewSteps);
-        return crashes?[0] ?? groups.SelectMany(same => same).MaxBy(each => Novelty(tally, each))!;
+
+        // Among equally new classes, a kind of fault that the activity has never had comes first.
+        var tried = _turns.Keys.Where(key => key.Activity == tally.Activity.Name).Select(key => key.Fault).ToHashSet();
+        return crashes?[0] ?? groups.SelectMany(same => same).MaxBy(each => (Novelty(tally, each), !tried.Contains(each.Fault)))!;
     }
 
     /// <summary>Prefers an untried fault. The first large message of an activity mostly carries its snapshot or its entries.</summary>

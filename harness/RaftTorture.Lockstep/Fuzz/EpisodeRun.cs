@@ -43,6 +43,14 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     /// <summary>The faults that were seen to take effect. Some show that only after the final checks.</summary>
     public IEnumerable<FaultAt> Hits => _confirmations.Where(each => each.HasHit()).Select(each => each.Fault);
 
+    /// <summary>The faults whose damage a later fault or restart may have repaired before anything was checked.</summary>
+    public HashSet<FaultAt> Masked { get; } = [];
+
+    public RestartCheck States { get; } = new(c);
+
+    /// <summary>Whether the <see cref="Subject"/> was restarted although its state could not be compared first.</summary>
+    public bool HasUncheckedRestart { get; private set; }
+
     public ClientLoad Load => field ??= new(this);
 
     public Activity Activity => episode.Activity;
@@ -205,7 +213,15 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     /// <inheritdoc cref="NodeProcesses.Restart"/>
     public NodeStop Restart(Member node, PowerTail? tail)
     {
+        // A recovery has only just started its node, which may not be ready for queries.
+        var isCompared = !Activity.IsRecovery && States.Compare(node);
         HasRestartedNode |= node == Subject;
+        if (node == Subject && !isCompared)
+        {
+            HasUncheckedRestart = true;
+            Mask(Cure.Restart);
+        }
+
         return c.Processes.Restart(node, tail, Members.IsOpen ? Reachable : []);
     }
 
@@ -220,6 +236,9 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     public void BeforeDelivery(Burst burst)
     {
+        var mayRestart = !_isInjecting && !Activity.IsRecovery && (_due.HasRestart || Activity.EndsWithRestart);
+        if (mayRestart && burst.HasMessage && c.Named(burst.To) is { LastStatus.Leads: true } leader)
+            States.Record(leader);
         var isCounting = _countsMessages && !_isInjecting && !Members.IsWaitingToRetry;
         if (!isCounting || !burst.HasMessage || (burst.From != Node.Name && burst.To != Node.Name))
             return;
@@ -329,8 +348,14 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     {
         Members.Observe();
         (c.WasDisturbed, c.IsAtDecisiveStep) = (true, true);
+
+        // Only the end of the activity shows that no earlier fault has left the node stuck.
+        if (fault.Step != StepId.End)
+            Mask(fault.Kind.Cure);
         _confirmations.Add((fault, fault.Kind.Inject(this)));
     }
+
+    private void Mask(Cure cure) => Masked.UnionWith(_confirmations.Select(each => each.Fault).Where(each => each.Kind.Cure < cure));
 
     private void HoldDisk(DiskHold hold)
     {

@@ -20,6 +20,10 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
     /// <summary>Longer trials collect no log lines, because their failures are replayed in a short trial.</summary>
     private const int MaxEpisodesWithLogLines = 4;
 
+    /// <summary>How many keys of earlier episodes are read again if there is no digest.</summary>
+    private const int MaxEarlierKeys = 16;
+
+    private readonly List<string> _earlierKeys = [];
     private readonly Episode[] _episodes = planned is not null ? [planned] : [.. (plan.Episodes ?? []).Select(Episode.Parse)];
     private EpisodeRun? _firstStart, _last;
 
@@ -34,6 +38,10 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
 
     /// <summary>Whether the episode that began last has injected a fault.</summary>
     public bool LastHadFault => _last is { IsDisturbed: true };
+
+    /// <summary>The steps that each episode has reached, including the one in which the trial ended.</summary>
+    public IEnumerable<IReadOnlyList<SeenStep>> Steps =>
+        Outcomes.Select(IReadOnlyList<SeenStep> (outcome) => outcome.Steps).Append(_last?.Steps ?? []);
 
     public override IEnumerable<TrialOutcome> CheckOutcomes => Outcomes.SelectMany(each => each.CheckOutcomes).Union(base.CheckOutcomes);
 
@@ -100,18 +108,29 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
             return (new EpisodeOutcome(run.AsRun, (failed ?? stuck).Message) { CheckOutcomes = [.. c.Checks.Outcomes] }, false);
         }
 
+        var isUsable = c.WhyInconclusive is null && c.All.All(node => node.Membership == Membership.Voter);
+        if (run.States.HasCancelledRestart && isUsable && gap is null && !LeaderReadCheck.HasViolation(c))
+        {
+            c.Profiler.NoteTransientStates();
+            return RunScenario(episode);
+        }
+
         var whyNot = whyFailed ?? run.WhyNotTriggered() ?? (gap is null ? null : WithConnections($"in the final checks, {gap}"))
             ?? c.WhyInconclusive;
         return (new EpisodeOutcome(run.AsRun, whyNot)
         {
             LacksPrerequisite = failed is { LacksPrerequisite: true },
             IsSetupFailure = failed is { LacksPrerequisite: false } && !run.IsInterrupted,
+            WasChecked = (failed is null || run.IsInterrupted) && gap is null && c.WhyInconclusive is null,
             Steps = [.. run.Steps],
             Hits = [.. run.Hits],
+            Masked = [.. run.Masked],
+            ComparesStates = run.States.IsPossible,
+            HasUncheckedRestart = run.HasUncheckedRestart,
             ElapsedNs = c.Cluster.ElapsedNs - startNs,
             PossibleFaults = [.. FuzzFault.All.Where(IsPossible)],
             CheckOutcomes = [.. c.Checks.Outcomes],
-        }, c.WhyInconclusive is null && c.All.All(node => node.Membership == Membership.Voter));
+        }, isUsable);
 
         bool IsPossible(FuzzFault each) =>
             each.IsPossible(c.Abilities) && each.Suits(episode.Activity) && !(each.NeedsSnapshots && c.Profile.SnapshotEntries == 0);
@@ -121,7 +140,9 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
     {
         var c = Conductor;
         var leader = Outcomes is [.., { WhyNot: null }] && ClusterActions.LeaderAmong(c.All) is { } current ? current : c.Stabilize();
+        leader = c.Deletes.Refill(leader);
         c.EqualizeLogs(leader);
+        _earlierKeys.AddRange([.. c.Clients.Keys.Except(_earlierKeys)]);
         c.Clients.Keys.Clear();
         c.BeginScenario();
         c.AddToTimeline(
@@ -222,7 +243,8 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
     private string? RunFinalChecks(EpisodeRun run)
     {
         var c = Conductor;
-        if (run.CurrentLeader is { } leader)
+        var isSuspect = run.States.HasCancelledRestart;
+        if (!isSuspect && run.CurrentLeader is { } leader)
             c.Chains.TryExtend(leader, [.. run.Reachable.Except([leader])], Chains.Count, elections: 0.5);
         c.Checks.Publish(new ClusterEvent.ActivityEnded());
         run.Load.Stop();
@@ -234,8 +256,13 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
             run.Members.Restore();
         }
 
-        // A digest may cover only the log, and miss a wrong state. Each activity is therefore followed by reads on all nodes once.
-        var gap = FinalChecks.Run(c, isShort: true, trustsDigests: run.Episode is { Faults: [_, ..], CountsSteps: false });
+        // A digest may cover only the log, and miss a wrong state. Each activity is therefore followed by reads on all nodes, once after
+        // a restart and once without. Replays do the same where a leadership transfer makes it cheap.
+        var isThorough = isSuspect || run.Episode is { Faults: [] } or { CountsSteps: true } or { AvoidsCures: true };
+        var isReplayEnd = !c.IsSearching && Begun == _episodes.Length;
+        if (!c.Profile.HasDigests && (run.Episode.AvoidsCures || isReplayEnd))
+            c.Clients.Keys.AddRange(_earlierKeys.TakeLast(MaxEarlierKeys));
+        var gap = FinalChecks.Run(c, isShort: true, trustsDigests: !isThorough && !(isReplayEnd && c.Abilities.CanTransfer));
         foreach (var command in run.AsRun.UsedCommands.Where(command => run.IsDisturbed && command != Commands.Remove))
             CommandCheck.Require(c, command, command == Commands.Snapshot ? run.Node : run.Leader);
 
@@ -263,6 +290,9 @@ internal sealed record EpisodeOutcome(Episode Episode, string? WhyNot)
     /// <summary>Whether the activity could not be set up although no fault had been injected.</summary>
     public bool IsSetupFailure { get; init; }
 
+    /// <summary>Whether the activity ran and the final checks were complete, even if a fault had no step or no effect.</summary>
+    public bool WasChecked { get; init; }
+
     /// <inheritdoc cref="TrialOutcome.Inconclusive"/>
     public bool IsInconclusive { get; init; }
 
@@ -277,6 +307,15 @@ internal sealed record EpisodeOutcome(Episode Episode, string? WhyNot)
 
     /// <inheritdoc cref="EpisodeRun.Hits"/>
     public ImmutableArray<FaultAt> Hits { get; init; } = [];
+
+    /// <inheritdoc cref="EpisodeRun.Masked"/>
+    public ImmutableArray<FaultAt> Masked { get; init; } = [];
+
+    /// <inheritdoc cref="ActivityTally.ComparesStates"/>
+    public bool ComparesStates { get; init; }
+
+    /// <inheritdoc cref="EpisodeRun.HasUncheckedRestart"/>
+    public bool HasUncheckedRestart { get; init; }
 
     /// <summary>The real time that the episode took with its final checks; 0 if that is not known.</summary>
     public long ElapsedNs { get; init; }

@@ -40,13 +40,16 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
 
         // These start a second activity, and do not wait for it.
         new("snapshot", Disk | Message | Move, Snapshot, OperationClass) { Inject = StartSnapshot },
-        new("transfer", Disk | Message | Move, LeadershipTransfer, OperationClass) { Inject = StartTransfer, NeedsLeader = true },
+        new("transfer", Disk | Message | Move, LeadershipTransfer, OperationClass)
+        {
+            Inject = StartTransfer, NeedsLeader = true, RaisesTerm = true,
+        },
         new("compaction", Message | Move, SnapshotInstall, CompactionClass)
         {
             Inject = run => Compact(run, run.Node), NeedsLeader = true, NeedsSnapshots = true,
         },
         new("requests", Disk | Move, None, OperationClass) { Inject = StartWrites },
-        new("timeouts", Message | Move, NetworkFault, LossClass) { Inject = run => TimeOut(run, run.Node) },
+        new("timeouts", Message | Move, NetworkFault, LossClass) { Inject = run => TimeOut(run, run.Node), RaisesTerm = true },
         new("peer-timeouts", Message, NetworkFault, LeaderClass) { Inject = run => TimeOut(run, run.Peer) },
         new("remove", Message | Move, MembershipChange, OperationClass) { Inject = run => StartRemoval(run, run.Node), NeedsLeader = true },
 
@@ -117,6 +120,14 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         {
             Inject = run => Seen(OverlappingFaults.SendSnapshot(run)), Lasts = true, NeedsLeader = true, NeedsSnapshots = true,
         },
+        new("campaign", Message, NetworkFault, LeaderClass)
+        {
+            Inject = run => Seen(OverlappingFaults.Campaign(run)), NeedsLeader = true, BreaksLargeMessages = true,
+        },
+        new("lost-acks", Message, SnapshotInstall, CompactionClass)
+        {
+            Inject = run => Seen(OverlappingFaults.CompactUnacknowledged(run)), NeedsLeader = true, NeedsSnapshots = true,
+        },
         new("steady-writes", Message, None, OperationClass)
         {
             Inject = OverlappingFaults.KeepWriting, NeedsLeader = true, CoversLaterSteps = true,
@@ -124,6 +135,13 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
     ];
 
     internal bool Restarts => (Trigger & Triggers.Crashes) != None;
+
+    /// <summary>How it can repair the damage that an earlier fault has done to the node.</summary>
+    internal Cure Cure => MinNodes > Episode.NodeCount ? Cure.None
+        : (Trigger & (SnapshotInstall | MembershipChange)) != None ? Cure.NewState
+        : Class == LeaderClass || RaisesTerm ? Cure.NewTerm
+        : Restarts ? Cure.Restart
+        : Cure.None;
 
     /// <summary>Whether it isolates its node, which causes a leader change if that node is the leader.</summary>
     internal bool IsolatesNode { get; private init; }
@@ -160,10 +178,12 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
     /// <summary>Whether a kill cannot stand in for its power cut.</summary>
     internal bool NeedsPowerCut { get; private init; }
 
-    /// <summary>Whether it has its own class at a large message, whose transfer can break between two reads or writes.</summary>
+    /// <summary>Whether it has its own class at a large message, which is usually a snapshot or a long catch-up.</summary>
     private bool BreaksLargeMessages { get; init; }
 
     private bool HitsAll { get; init; }
+
+    private bool RaisesTerm { get; init; }
 
     /// <summary>Whether it happens again at each later step, so that a search needs only the first.</summary>
     private bool CoversLaterSteps { get; init; }
@@ -316,7 +336,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
     internal static FaultConfirmation Compact(EpisodeRun run, Member absent)
     {
         var c = run.Conductor;
-        var count = c.Profile.SnapshotEntries ?? (c.Abilities.CanSnapshot ? LogActivities.SomeWrites : Lag.FewWrites);
+        var count = LogActivities.WritesPerSnapshot(c);
         if (count == 0 || run.LeaderWithout(absent) is not { } leader || !WriteWithout(run, absent, count)())
             return Seen(false);
         var before = leader.Snapshot;
@@ -369,7 +389,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
     /// </summary>
     private static FaultConfirmation StartWrites(EpisodeRun run)
     {
-        run.Conductor.Write(run.Node, count: 2);
+        run.Conductor.Create(run.Node, count: 2);
         run.Conductor.AddToTimeline($"Meanwhile {run.Node} gets two writes.");
         return Seen(true);
     }
@@ -431,4 +451,19 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         if (run.Members.Begin(run.Bystander) is { } replacement)
             run.Members.Reach(replacement, c.Profile.AddsBeforeStart ?? c.Abilities.AddsBeforeStart ? Stage.Empty : Stage.Adding);
     }
+}
+
+/// <summary>The ways in which a fault can hide the damage of an earlier one. Each hides more than those before it.</summary>
+internal enum Cure
+{
+    None,
+
+    /// <summary>A new term resets the leader's and the follower's replication state.</summary>
+    NewTerm,
+
+    /// <summary>A restart reloads the node's memory from its disk.</summary>
+    Restart,
+
+    /// <summary>A snapshot or a wipe replaces the node's disk too.</summary>
+    NewState,
 }

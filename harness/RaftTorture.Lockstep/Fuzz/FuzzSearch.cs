@@ -76,8 +76,8 @@ internal sealed class FuzzSearch(
             return Shrink(urgent);
         if (_replays.Where(each => each.WantsTrial(elapsedShare)).MinBy(each => (each.Trials, each.Cost)) is { } replay)
         {
-            var (known, isNeighbour) = replay.Begin();
-            return Create("replay", new(known), ended => EndReplay(replay, isNeighbour, ended), replay.Known[0].SnapshotThreshold);
+            var (known, moved) = replay.Begin();
+            return Create("replay", new(known), ended => EndReplay(replay, moved, ended), replay.Known[0].SnapshotThreshold);
         }
 
         var isRepeat = _repeats.TryDequeue(out var again);
@@ -113,7 +113,7 @@ internal sealed class FuzzSearch(
             return [.. outcomes.Take(begun - 1)];
 
         if (RuleOutcome.DoubtAboutAllTests(end.Verdict) is { } doubt)
-            outcomes = outcomes.ConvertAll(outcome => outcome with { WhyNot = outcome.WhyNot ?? doubt.Summary });
+            outcomes = outcomes.ConvertAll(outcome => outcome with { WhyNot = outcome.WhyNot ?? doubt.Summary, WasChecked = false });
         if (trial?.WhyInconclusive(end) is { } why)
             return [.. outcomes.Take(begun - 1), new(trial.AsRun(batch.Episodes)[begun - 1], why) { IsInconclusive = true }];
         if (end.WhyStopped is not null || outcomes.Count == begun)
@@ -187,8 +187,11 @@ internal sealed class FuzzSearch(
             var outcomes = OutcomesOf(batch, trial, end).ConvertAll(outcome => outcome with { Blocker = blocker });
             EpisodeFailure[] failures =
             [
-                .. TrialFailure.AllIn(end.Verdict, begun[^1])
-                    .Select(each => new EpisodeFailure(begun, each, name) { SnapshotThreshold = own.SnapshotThreshold }),
+                .. TrialFailure.AllIn(end.Verdict, begun[^1]).Select(each => new EpisodeFailure(begun, each, name)
+                {
+                    SnapshotThreshold = own.SnapshotThreshold,
+                    Steps = [.. trial?.Steps.Take(begun.Length) ?? []],
+                }),
             ];
             RecordChecks(trial, begun);
             batch.LastHadFault = trial is { LastHadFault: true };
@@ -237,14 +240,15 @@ internal sealed class FuzzSearch(
             Record(other);
     }
 
-    private void EndReplay(EpisodeReplay replay, bool isNeighbour, EndedTrial ended)
+    private void EndReplay(EpisodeReplay replay, StepTest? moved, EndedTrial ended)
     {
-        if (isNeighbour && ended is { IsCutShort: true, Failures: [] })
+        if (moved is not null && ended is { IsCutShort: true, Failures: [] })
             return; // It stays open, so that the passes do not count without it.
-        var findings = ended.Failures.Select(failure => Record(
-            failure, replay.Known.FirstOrDefault(known => EpisodeReplay.IsSame(known, failure) && known.Trigger is not null)?.Trigger));
-        replay.End(isNeighbour, ended.Outcomes, [.. findings], ended.Abilities);
-        if (isNeighbour || ended.Outcomes is not [.., var last] || !(last.IsInconclusive || last.WhyNot is null))
+        var explained = replay.Known.Where(known => known.Trigger is not null && moved is not { IsSurvey: true });
+        var findings = ended.Failures.Select(failure =>
+            Record(failure, explained.FirstOrDefault(known => EpisodeReplay.IsSame(known, failure))?.Trigger));
+        replay.End(moved, ended.Outcomes, [.. findings], ended.Abilities);
+        if (moved is not null || ended.Outcomes is not [.., var last] || !(last.IsInconclusive || last.WhyNot is null))
             return;
         TrialOutcome outcome = last.IsInconclusive
             ? new TrialOutcome.Inconclusive($"{last.Episode}: {last.WhyNot}")

@@ -41,10 +41,9 @@ internal static class LeaderActivities
         CutOff(run, successor);
         c.Network.Lose([leader], c.All);
         var received = leader.CountFrom(follower);
-        run.RunActivity(
-            leader, follower, $"{successor} stays cut off, and {Member.Names(run.Reachable)} are connected",
-            () => received() > 0 && run.CurrentLeader is not null, until => c.Elapse(run.Reachable, 4 * LongestTimeout, until));
-        c.AddToTimeline($"{c.AwaitWrite(c.Others(successor))} acknowledges a write.");
+        RunWithMajority(
+            run, leader, follower, $"{successor} stays cut off, and {Member.Names(run.Reachable)} are connected",
+            () => received() > 0 && run.CurrentLeader is not null);
     }
 
     /// <summary>Holds an election that only the node with the lower term can win. It learns the higher term only from rejections.</summary>
@@ -73,7 +72,7 @@ internal static class LeaderActivities
         var (c, old, successor, _) = run;
         var key = c.Commit(old, c.Others(old)).Operation.Key;
         c.EqualizeLogs(old);
-        List<Request> open = [c.Clients.Read(old, key), .. c.Write(old, 2)];
+        List<Request> open = [c.Clients.Read(old, key), .. c.Create(old, 2)];
         if (isReplicated)
             c.Network.Release(c.Network.Waiting([old], [successor]));
         c.AddToTimeline(
@@ -81,7 +80,7 @@ internal static class LeaderActivities
         c.Elect(successor, c.Others(old, successor));
         key = Commit(run, successor, c.Others(old, successor)).Operation.Key;
         c.CatchUpClock(old, isPause: false);
-        open.AddRange([c.Clients.Read(old, key), .. c.Write(old)]);
+        open.AddRange([c.Clients.Read(old, key), .. c.Create(old)]);
         c.AddToTimeline($"The clock of {old} catches up with the others. It then receives a read of {key} and another write.");
         HearOfSuccessor(run);
         c.Elapse(c.All, elections: 0.5, () => !open.Exists(request => request.IsOpen));
@@ -97,7 +96,7 @@ internal static class LeaderActivities
     }
 
     /// <summary>Makes a follower a candidate this many times, and loses its requests.</summary>
-    /// <returns>The candidate. With PreVote it is whichever follower times out first, and its term rises only once.</returns>
+    /// <returns>The candidate. With PreVote it is whichever follower times out first, and it may gain fewer terms.</returns>
     public static Member RaiseTerm(Conductor c, Member leader, Member follower, int times)
     {
         SetupFailedException.Require(c.Profile.HasTerms, "a higher term does not show without 'term' in the target file");
@@ -105,8 +104,23 @@ internal static class LeaderActivities
             follower = AwaitCandidate(c, leader);
         else
             c.Campaign(follower);
-        for (var time = 1; time < times && !c.Profile.HasPreVotes; time++)
-            c.TimeOut(follower);
+        for (var time = 1; time < times; time++)
+        {
+            if (c.Profile.HasPreVotes)
+                CampaignAgain(c, follower, c.Others(leader, follower)[..(c.All.Length / 2)]);
+            else
+                c.TimeOut(follower);
+        }
+
+        // A voter that asks for pre-votes itself learns the candidate's term, and would depose the leader.
+        if (c.Profile.HasPreVotes && times > 1 && c.Others(follower).Any(node => node.Term > leader.Term))
+        {
+            c.Stabilize();
+            SetupFailedException.Require(c.TryMakeLeader(leader, mayTransfer: true), $"{leader} did not become the leader again");
+            c.Stabilize();
+            return RaiseTerm(c, leader, follower, times: 1);
+        }
+
         c.Network.Lose(c.Others(leader), c.All);
         c.AddToTimeline($"{follower} becomes a candidate for term {follower.Term}, and its requests are lost.");
         return follower;
@@ -139,6 +153,17 @@ internal static class LeaderActivities
         return Array.Find(followers, node => node.Term > term) ?? throw new SetupFailedException("no follower became a candidate");
     }
 
+    /// <summary>Loses a candidate's requests until it has the pre-votes for another term. The voters keep their term.</summary>
+    private static void CampaignAgain(Conductor c, Member candidate, Member[] voters)
+    {
+        var term = candidate.Term;
+
+        // A candidate may resend its RequestVote, which the voters would grant. It has given up on that term after a timeout.
+        c.TimeOut(candidate);
+        c.Network.Lose([candidate], c.All);
+        c.Drive(candidate, voters, () => candidate.Term > term, ElectionActions.RedialElections, ElectionActions.RedialElections);
+    }
+
     private static void HearOfSuccessor(EpisodeRun run)
     {
         var (c, old, successor, _) = run;
@@ -150,16 +175,32 @@ internal static class LeaderActivities
     /// <summary>Isolates the leader. The others are a majority, so they must elect a new one and accept a write.</summary>
     private static void ElectWithout(EpisodeRun run, Member leader, Member node, Member peer)
     {
-        var c = run.Conductor;
         CutOff(run, leader);
         var term = Math.Max(node.Term, peer.Term);
-        run.RunActivity(
-            node, peer, $"{leader} is cut off, and {Member.Names(run.Reachable)} hold an election",
-            () => run.CurrentLeader?.Term > term, until => c.Elapse(run.Reachable, 4 * LongestTimeout, until));
-        c.AddToTimeline($"{c.AwaitWrite(c.Others(leader))} acknowledges a write.");
+        var beginning = $"{leader} is cut off, and {Member.Names(run.Reachable)} hold an election";
+        RunWithMajority(run, node, peer, beginning, () => run.CurrentLeader?.Term > term);
     }
 
-    private static void CutOff(EpisodeRun run, Member node)
+    /// <summary>Runs an activity without the absent node, and requires a write before that node's return can cure a stall.</summary>
+    private static void RunWithMajority(EpisodeRun run, Member node, Member peer, string beginning, Func<bool> isDone)
+    {
+        var (c, absent) = (run.Conductor, run.Absent!);
+        try
+        {
+            run.RunActivity(node, peer, beginning, isDone, until => c.Elapse(run.Reachable, 4 * LongestTimeout, until));
+        }
+        catch (SetupFailedException) when (!run.IsDisturbed && !run.States.HasCancelledRestart)
+        {
+            c.AddToTimeline($"{beginning}.");
+            c.AwaitWrite(c.Others(absent));
+            throw;
+        }
+
+        c.AddToTimeline($"{c.AwaitWrite(c.Others(absent))} acknowledges a write.");
+    }
+
+    /// <summary>Isolates a node for the rest of the activity, and loses its traffic.</summary>
+    public static void CutOff(EpisodeRun run, Member node)
     {
         run.Absent = node;
         run.Conductor.Network.Lose([node], run.Conductor.All);

@@ -41,7 +41,7 @@ internal static class LogActivities
         var c = run.Conductor;
         var count = LearnSnapshotEntries(run);
         var (leader, behind) = Separate(run);
-        var lag = BuildLag(c, leader, behind, count, snapshots, run.Start.Lag);
+        var lag = BuildLag(run, leader, behind, count, snapshots, run.Start.Lag);
         var (isDone, move) = CatchingUp(run, leader, behind);
         run.RunActivity(behind, leader, $"{leader} brings {behind} up to date with a snapshot", isDone, move);
 
@@ -72,7 +72,7 @@ internal static class LogActivities
         }
 
         c.AddToTimeline($"{leader} commits {LargeKeys} keys of {LargeValueBytes:N0} bytes with {Member.Names(rest)}.");
-        BuildLag(c, leader, behind, count, snapshots: 1, run.Start.Lag);
+        BuildLag(run, leader, behind, count, snapshots: 1, run.Start.Lag);
         foreach (var node in rest)
             TryCompact(c, node, c.Others(node, behind));
         var lag = Lag.Begin(c, leader, rest, behind, LargeKeys * WritesOfLargeKey, LargeValueBytes);
@@ -126,6 +126,9 @@ internal static class LogActivities
         // The command may time out while the node goes on writing.
         bool IsDone() => CommandActions.HasSnapshot(node, command, before) || (command is { IsOpen: false } && node.Snapshot > before);
     }
+
+    /// <summary>How many missed writes are known or guessed to make a node need a snapshot; 0 if none do.</summary>
+    public static int WritesPerSnapshot(Conductor c) => c.Profile.SnapshotEntries ?? (c.Abilities.CanSnapshot ? SomeWrites : Lag.FewWrites);
 
     /// <summary>Asks a node for a snapshot, or else gives it the time to take one by itself.</summary>
     /// <returns>False if it has refused.</returns>
@@ -183,7 +186,7 @@ internal static class LogActivities
     private static Lag FallBehindAndCatchUp(EpisodeRun run, Member leader, Member node, int count)
     {
         var c = run.Conductor;
-        var lag = BuildLag(c, leader, node, count, snapshots: 1);
+        var lag = BuildLag(run, leader, node, count, snapshots: 1);
         var (isDone, move) = CatchingUp(run, leader, node);
         move(isDone);
         Require(isDone(), $"{node} did not catch up on {count} writes");
@@ -195,8 +198,9 @@ internal static class LogActivities
     /// Leaves a follower behind a snapshot. Links of the chains follow the snapshot, which exposes a skipped first entry.
     /// </summary>
     /// <param name="after">How many writes follow the snapshot; null for one per chain.</param>
-    private static Lag BuildLag(Conductor c, Member leader, Member behind, int count, int snapshots, int? after = null)
+    private static Lag BuildLag(EpisodeRun run, Member leader, Member behind, int count, int snapshots, int? after = null)
     {
+        var c = run.Conductor;
         var (rest, requested) = (c.Others(leader, behind), (long?)null);
         for (var taken = 0; taken < snapshots; taken++)
         {
@@ -206,6 +210,8 @@ internal static class LogActivities
             requested = TryCompact(c, leader, rest) && c.Abilities.CanSnapshot && leader.Snapshot > before ? leader.Snapshot : null;
         }
 
+        if (run.Episode.HasRestart)
+            run.States.Record(leader);
         c.Chains.Extend(leader, rest, after ?? Chains.Count);
         var lag = Lag.Begin(c, leader, rest, behind, count * snapshots, ValueBytes);
         lag.RequestedSnapshot = after == 0 ? null : requested;

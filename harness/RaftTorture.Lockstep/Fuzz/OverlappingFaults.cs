@@ -22,7 +22,7 @@ internal static class OverlappingFaults
             $"The traffic of {old} waits, while {winner} {(hasWon ? $"is elected{c.ForTerm(winner)} by" : "asks")} {Names(voters)}.");
         if (!hasWon)
             return false;
-        var write = c.Write(old)[0];
+        var write = c.Create(old)[0];
         c.Drive(old, voters, () => !write.IsOpen || !old.Leads, elections: 0.3);
         c.AddToTimeline(
             $"{old} gets a write to {write.Operation.Key}, and can reach {Names(voters)} again (response: {Clients.AnswerOf(write)}).");
@@ -46,6 +46,40 @@ internal static class OverlappingFaults
         return received() > 0 && !(leader.Snapshot <= before);
     }
 
+    /// <summary>Lets the follower time out while its traffic waits, so that a candidate receives the leader's next message.</summary>
+    /// <returns>Whether it has asked for votes or pre-votes.</returns>
+    public static bool Campaign(EpisodeRun run)
+    {
+        var (c, follower) = (run.Conductor, run.Node.Leads ? run.Peer : run.Node);
+        c.Checks.Publish(new ClusterEvent.Disrupted());
+        var hasAsked = !follower.Leads && c.TimeOut(follower);
+        c.AddToTimeline($"The traffic of {follower} is delayed{(hasAsked ? " until it times out and campaigns" : "")}.");
+        return hasAsked;
+    }
+
+    /// <summary>
+    /// A follower receives entries, but its replies are lost and the leader compacts them. The snapshot then matches the follower's log.
+    /// </summary>
+    /// <returns>Whether the follower has received bytes, and the leader has compacted its log.</returns>
+    public static bool CompactUnacknowledged(EpisodeRun run)
+    {
+        var (c, follower) = (run.Conductor, run.Node == run.CurrentLeader ? run.Peer : run.Node);
+        if (run.LeaderWithout(follower) is not { } leader || run.Reachable.Except([leader, follower]).ToArray() is not [_, ..] rest)
+            return false;
+
+        // A leader pipelines entries only to a follower that has caught up.
+        c.Exchange(leader, [follower]);
+        if (!c.Chains.TryExtend(leader, rest, LogActivities.WritesPerSnapshot(c), elections: 1))
+            return false;
+        var (last, received) = (c.Write(leader)[0], follower.CountFrom(leader));
+        c.Network.Release(c.Network.Waiting([leader], [follower]));
+        c.Drive(leader, rest, () => !last.IsOpen, elections: 1);
+        c.AddToTimeline($"{leader} commits writes with {Names(rest)}. {follower} receives its messages too, but the replies are lost.");
+        var isCompacted = LogActivities.TryCompact(c, leader, rest);
+        c.Network.Lose([leader, follower], [leader, follower]);
+        return isCompacted && received() > 0;
+    }
+
     /// <summary>Sends a write before each further message. No time passes, so each write falls between two messages.</summary>
     public static FaultConfirmation KeepWriting(EpisodeRun run)
     {
@@ -60,7 +94,7 @@ internal static class OverlappingFaults
             if (run.Reachable.Where(node => node.ClaimsToLead).MinBy(node => node.Term) is not { } leader)
                 return;
             sent++;
-            c.Clients.Write(leader, c.Clients.NewKey(isReadBack: true));
+            c.Clients.Create(leader, c.Clients.NewKey(isReadBack: true));
             if (leader != subject)
                 c.Exchange(leader, [.. run.Reachable.Except([leader, subject])]);
         }

@@ -14,6 +14,8 @@ internal sealed class PendingFaults(Episode episode)
     /// <summary>The first fault that still waits for a step; null if there is none.</summary>
     public FaultAt? First => _faults.Find(each => each.Role is null);
 
+    public bool HasRestart => _faults.Exists(each => each.Kind.Restarts);
+
     public bool HitsWriteAt(StepId? step) => _faults.Exists(each => each.Kind.HitsWrites && each.Step == step);
 
     public bool IsDueAt(SeenStep seen) => episode.HasTargets ? IndexOfMatch(seen) >= 0 : _faults.Exists(each => each.Step == seen.Step);

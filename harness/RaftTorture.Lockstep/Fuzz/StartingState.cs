@@ -28,7 +28,8 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
 
     private static readonly Quantity[] Quantities =
     [
-        new("lag", Min: 0, MaxRandom: 200, MaxEntries, activity => activity is { IsRecovery: false, Id: not "transfer/no-majority" }),
+        new("lag", Min: 0, MaxRandom: 200, MaxEntries,
+            activity => activity is { IsRecovery: false, Name: not ("forward" or "read"), Id: not "transfer/no-majority" }),
         new("tail", Min: 1, MaxRandom: 300, MaxEntries, activity => activity is { HasConflict: true, Name: not "failover" }),
         new("entries", Min: 1, MaxRandom: 0, MaxEntries, activity => activity.Name == "install-snapshot"),
         new(Swap, Min: 1, MaxRandom: 0, Max: 1, activity => !activity.IsFirstStart),

@@ -70,7 +70,7 @@ internal static class Walk
     private static Burst? FindBurst(Conductor c, Member node, Member leader)
     {
         if (Largest() is null)
-            c.Write(leader);
+            c.Create(leader);
         return Largest();
 
         Burst? Largest() =>

@@ -9,6 +9,12 @@ namespace RaftTorture.Lockstep;
 /// <param name="Source">Its section of the extended paper (Ongaro and Ousterhout 2014), or of Ongaro's thesis.</param>
 public sealed record Rule(string Name, string Statement, string Source)
 {
+    /// <summary>
+    /// The first number of the tests with an <see cref="HasEarlierVote">earlier vote</see>. They have their own range, because stored
+    /// reproducers select the other variants by the remainder of their number.
+    /// </summary>
+    internal const int EarlierVoteTrial = 600;
+
     /// <summary>All rules. To add one, write its scenario and list it.</summary>
     public static ImmutableArray<Rule> All { get; } =
     [
@@ -17,20 +23,21 @@ public sealed record Rule(string Name, string Statement, string Source)
             Violation = "A node voted twice in one term.",
             Prevents = [Harm.TwoLeaders],
             Scenario = VoteScenarios.OneVote, DecisiveAction = "the second candidate's request", Prerequisites = Terms,
+            HasEarlierVote = true,
         },
         new("durable-vote", "A vote survives a restart.", "figure 2")
         {
             Violation = "A node forgot its vote after a restart.",
             Prevents = [Harm.TwoLeaders],
             Scenario = VoteScenarios.DurableVote, DecisiveAction = "the restart", Prerequisites = Terms | Restarts,
-            Cases = ["after a power cut", "after a failed flush", null], FollowsFrom = ["one-vote", "durable-term"],
+            Cases = ["after a power cut", "after a failed flush", null], FollowsFrom = ["one-vote", "durable-term"], HasEarlierVote = true,
         },
         new("own-vote", "A candidate that voted for itself votes for no other, even after a restart.", "figure 2")
         {
             Violation = "A node counted its own vote, and also voted for a rival.",
             Prevents = [Harm.TwoLeaders],
             Scenario = VoteScenarios.OwnVote, DecisiveAction = "the rival's request", Prerequisites = Terms | Restarts,
-            Cases = ["after a restart", null, "while it waits for votes"], FollowsFrom = ["durable-vote"],
+            Cases = ["after a restart", null, "while it waits for votes"], FollowsFrom = ["durable-vote"], HasEarlierVote = true,
         },
         new("durable-term", "The term survives a restart.", "figure 2")
         {
@@ -142,6 +149,12 @@ public sealed record Rule(string Name, string Statement, string Source)
             Scenario = ClientScenarios.DeposedAppend, DecisiveAction = "the last byte of the write", Prerequisites = Leader,
             Cases = ["the newest connection first", "another connection first"],
         },
+        new("retried-write", "A write that a client retries is applied only once.", "§8")
+        {
+            Violation = "A retried write was applied a second time.",
+            Scenario = RetryScenarios.RetriedWrite, DecisiveAction = "the retry", Prerequisites = Leader | Restarts | DuplicateDetection,
+            Cases = ["after a failover", "after a restart", "after a snapshot installation"],
+        },
         new("late-snapshot", "A delayed InstallSnapshot does not roll a follower back.", "§7")
         {
             Violation = "A delayed InstallSnapshot damaged a follower's state or log.",
@@ -207,6 +220,9 @@ public sealed record Rule(string Name, string Statement, string Source)
     /// </summary>
     internal ImmutableArray<string?> Cases { get; private init; } = [""];
 
+    /// <summary>Whether it has a further, optional variant, in which the nodes voted for the rival in the previous term.</summary>
+    internal bool HasEarlierVote { get; private init; }
+
     /// <summary>Sets up the situation in a healthy cluster, and records its observations.</summary>
     internal Action<RuleTrial> Scenario { get; init; } = _ => { };
 
@@ -256,11 +272,13 @@ public sealed record Rule(string Name, string Statement, string Source)
 
     /// <summary>Whether both rules need the same nodes and disks. Recognizing a snapshot by its size needs a new cluster.</summary>
     internal bool CanShareClusterWith(Rule other) =>
-        (NodeCount, RestartsNodes) == (other.NodeCount, other.RestartsNodes) && !NeedsSnapshots && !other.NeedsSnapshots;
+        (NodeCount, RestartsNodes) == (other.NodeCount, other.RestartsNodes)
+        && ((Prerequisites | other.Prerequisites) & (Snapshots | DuplicateDetection)) == 0;
 
     /// <summary>Returns a prerequisite that the target file or the machine lacks, or null.</summary>
     internal string? WhyUntestable(LockstepAbilities abilities) =>
-        (Prerequisites & (Leader | Terms | Applied)) != 0 && !abilities.ReportsLeader ? "needs 'leader' in the target file"
+        Prerequisites.HasFlag(DuplicateDetection) && !abilities.DetectsDuplicates ? "needs 'detects-duplicates' in a target file"
+        : (Prerequisites & (Leader | Terms | Applied)) != 0 && !abilities.ReportsLeader ? "needs 'leader' in the target file"
         : Prerequisites.HasFlag(Terms) && !abilities.ChecksOneLeader
             ? "needs the status check 'one-leader', which the target file switches off"
         : RestartsNodes && abilities.WhyNoRestart is { } why ? $"needs restarts, but {WorldCatalog.WithoutAdviceToOmit(why)}"
@@ -284,4 +302,5 @@ internal enum RulePrerequisites
     Applied = 4,
     Restarts = 8,
     Snapshots = 16,
+    DuplicateDetection = 32,
 }

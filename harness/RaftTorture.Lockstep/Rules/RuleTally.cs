@@ -26,7 +26,12 @@ internal sealed class RuleTally(Rule rule)
 
     private static readonly RuleOutcome PassedEarlier = new(RuleState.Held, "it passed earlier in this validation");
 
-    private readonly Variant[] _variants = [.. rule.Cases.Select((name, number) => new Variant(number, name))];
+    private readonly Variant[] _variants =
+    [
+        .. rule.Cases.Select((name, number) => new Variant(number, name)),
+        .. rule.HasEarlierVote ? [new Variant(Rule.EarlierVoteTrial, null)] : Array.Empty<Variant>(),
+    ];
+
     private RuleOutcome? _failure, _fixed;
     private Suspicion? _suspicion;
 
@@ -195,7 +200,8 @@ internal sealed class RuleTally(Rule rule)
         return true;
     }
 
-    private Variant VariantOf(TrialChoice choice) => _variants[choice.Number % rule.Variants];
+    private Variant VariantOf(TrialChoice choice) =>
+        new RuleTest(rule, choice.Number).HasEarlierVote ? _variants[^1] : _variants[choice.Number % rule.Variants];
 
     /// <summary>
     /// Returns the variant that replays a failure. After a fix, another variant of its case may be the one that can be set up.
@@ -231,7 +237,7 @@ internal sealed class RuleTally(Rule rule)
         if (variant.Inconclusive > 0)
             return 1;
         if (variant.Case is null)
-            return variant.Attempts == 0 ? 1 : null;
+            return variant.Attempts == 0 && (_failure is null || variant.FirstNumber < Rule.EarlierVoteTrial) ? 1 : null;
         if (ofCase.Sum(each => each.Passed) is > 0 and var built)
             return built < FewAttempts && variant.Passed > 0 ? RepeatRank : null;
         if (ofCase.All(each => each.Attempts == 0))

@@ -7,7 +7,9 @@ namespace RaftTorture.Lockstep;
 internal sealed record RuleTest(Rule Rule, int Number)
 {
     /// <summary>The case that it tests; null for an optional variant.</summary>
-    public string? Case => Rule.Cases[Number % Rule.Variants];
+    public string? Case => HasEarlierVote ? null : Rule.Cases[Number % Rule.Variants];
+
+    public bool HasEarlierVote => Rule.HasEarlierVote && Number >= Rule.EarlierVoteTrial;
 
     /// <returns>Null if the text names no test.</returns>
     public static RuleTest? Parse(string text) => text.Split('/') is [var name, var digits] && Rule.Find(name) is { } rule

@@ -59,7 +59,8 @@ internal static class SnapshotScenarios
         trial.Control(c.CommitWithRepair(successor, old), $"{successor} commits with {old} alone");
     }
 
-    private static void CatchUp(RuleTrial trial, Lag lag, Member follower)
+    /// <summary>Lets the lagging node catch up, and requires that it does so from a snapshot.</summary>
+    public static void CatchUp(RuleTrial trial, Lag lag, Member follower)
     {
         var (c, leader, behind) = (trial.Conductor, lag.Leader, lag.Behind);
         var applied = leader.Applied;

@@ -47,7 +47,7 @@ internal static class VoteScenarios
     public static void OwnVote(RuleTrial trial)
     {
         var (c, voter, first, rival) = trial;
-        var (wins, restarts) = trial.Variant((false, true), (true, true), (false, false));
+        var (wins, restarts) = trial.HasEarlierVote ? (false, false) : trial.Variant((false, true), (true, true), (false, false));
         var (race, preVotes) = BeginRace(trial, voter, first, rival, helper: voter, restarts);
         var term = first.Term;
         if (wins)
@@ -183,6 +183,8 @@ internal static class VoteScenarios
         RuleTrial trial, Member voter, Member first, Member second, Member helper, bool restarts)
     {
         var c = trial.Conductor;
+        if (trial.HasEarlierVote)
+            VoteInVain(c, second, voter, first);
         var race = ChooseRace(trial, restarts);
         if (race != Race.LoseOtherPreVote)
         {
@@ -208,6 +210,23 @@ internal static class VoteScenarios
         }
     }
 
+    /// <summary>Both other nodes vote for the rival, but their replies are lost. That vote must mean nothing in the next term.</summary>
+    private static void VoteInVain(Conductor c, Member rival, Member leader, Member follower)
+    {
+        StepDownToVoter(c, leader);
+        if (c.Profile.HasPreVotes)
+        {
+            c.TimeOut(follower); // It ignores candidates until it has missed the leader.
+            c.Network.Lose([follower], c.All);
+        }
+
+        BeginCampaign(c, rival, leader);
+        c.Network.Release(c.Network.Waiting([rival], [leader, follower]));
+        Require(leader.Term == rival.Term && follower.Term == rival.Term, $"the RequestVote of {rival} did not reach both other nodes");
+        c.Network.Lose([leader, follower], [rival]);
+        c.AddToTimeline($"{leader} and {follower} reply to its RequestVote, but their votes are lost.");
+    }
+
     /// <summary>
     /// Chooses an approach. Which one works depends on how the system manages connections, so attempts take them in turn.
     /// </summary>
@@ -216,6 +235,7 @@ internal static class VoteScenarios
         var profile = trial.Conductor.Profile;
         return !profile.HasPreVotes || trial.Attempt % 3 == 1 ? Race.LoseOtherPreVote
             : !restarts ? Race.BothFirst
+            : trial.HasEarlierVote ? Race.LoseOtherPreVote // The other approaches need a leader.
             : profile.PreVotesKeepTerm ?? trial.Attempt == 2 ? Race.AskAfterRestart
             : trial.Attempt == 3 ? Race.HoldPreVote
             : Race.HoldPreVoteAndRedial;

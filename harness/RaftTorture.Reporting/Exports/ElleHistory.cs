@@ -12,7 +12,10 @@ public static class ElleHistory
     /// <returns>One line for each event of a client, without the newline; null if Elle has no form for these operations.</returns>
     public static IEnumerable<string>? Lines(IReadOnlyList<HistoryEvent> history)
     {
-        HistoryEvent[] clients = [.. history.Where(e => !e.Process.IsNemesis)];
+        // Deleted keys are left out, because Elle takes null for the state before all writes.
+        var deleted = history.Where(e => e is { Type: EventType.Invoke, F: Functions.Write, Value: Value.Nil, Key: not null })
+            .Select(e => e.Key).ToHashSet();
+        HistoryEvent[] clients = [.. history.Where(e => !e.Process.IsNemesis && !deleted.Contains(e.Key))];
         return Array.TrueForAll(clients, e => e.F == Functions.Txn)
             || (Array.TrueForAll(clients, e => e.Key is not null) && new[] { Registers, Lists }.Any(known => Array.TrueForAll(clients, e => known.Contains(e.F))))
             ? clients.Select(Line)

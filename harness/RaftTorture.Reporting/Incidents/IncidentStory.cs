@@ -1,3 +1,4 @@
+using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Markup;
@@ -170,6 +171,7 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
         return (span.Invoke.F, span.Outcome) switch
         {
             (Functions.Read, Outcome.Ok) => $"answered a read{key} with {VisibleText.Of(value, maxValueLength)}",
+            (Functions.Write, Outcome.Ok) when span.Invoke.Value is Value.Nil => $"acknowledged a delete{key}",
             (Functions.Write, Outcome.Ok) => $"acknowledged a write{key} with the value {VisibleText.Of(value, maxValueLength)}",
             (Functions.Cas, Outcome.Ok) => $"acknowledged a request{key}: {OperationWords.Cut(span.Invoke, span.Completion)}",
             (Functions.Cas, Outcome.Fail) when span.Completion.Observed is { } seen =>

@@ -149,7 +149,8 @@ internal sealed class LockstepClients(ICluster cluster, ISteppedWorld world, His
 
     private async Task PerformAsync(Request request, ProcessId process, IClient client, CancellationToken abandon)
     {
-        var invocation = recorder.Record(position => HistoryEventFactory.Invocation(position, process, request.Node, request.Operation));
+        var invocation = request.Operation.IsResent ? null
+            : recorder.Record(position => HistoryEventFactory.Invocation(position, process, request.Node, request.Operation));
         Completion completion;
         try
         {
@@ -160,8 +161,12 @@ internal sealed class LockstepClients(ICluster cluster, ISteppedWorld world, His
             completion = new Completion.Unknown(abandon.IsCancellationRequested ? "no answer" : thrown.Message);
         }
 
-        var answered = invocation with { Node = (completion is Completion.Unknown ? null : client.AnsweredBy) ?? request.Node };
-        journal.Completed(invocation, recorder.Record(position => HistoryEventFactory.Completed(position, answered, completion)));
+        if (invocation is not null)
+        {
+            var answered = invocation with { Node = (completion is Completion.Unknown ? null : client.AnsweredBy) ?? request.Node };
+            journal.Completed(invocation, recorder.Record(position => HistoryEventFactory.Completed(position, answered, completion)));
+        }
+
         request.Completion = completion;
         world.ClientEnded();
     }

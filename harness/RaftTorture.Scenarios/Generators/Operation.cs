@@ -15,6 +15,18 @@ public sealed record Operation(string F, string Key, Value Value)
     /// <summary>Whether it goes to the home node of its client, also while that refuses.</summary>
     internal bool StaysHome { get; init; }
 
+    /// <summary>Whether it deletes its key. A history records that as a write of null, which every register checker understands.</summary>
+    internal bool IsDelete => this is { F: Functions.Write, Value: Value.Nil };
+
+    /// <summary>Its name in messages and in the target file.</summary>
+    internal string Name => IsDelete ? Functions.Delete : F;
+
+    /// <summary>For a write that will be resent: the id of a client that sends no other request. Otherwise null.</summary>
+    internal int? ClientId { get; init; }
+
+    /// <summary>Whether it repeats an earlier write with the same <see cref="ClientId"/>. The history has only the first.</summary>
+    internal bool IsResent { get; init; }
+
     /// <summary>Whether its success shows a change. Operations of a user's own workload are taken to.</summary>
     internal bool IsWrite => F switch
     {
@@ -23,6 +35,21 @@ public sealed record Operation(string F, string Key, Value Value)
             parts.Content.Any(part => part is not Value.Items { Content: [Value.Text { Content: MicroOperation.Read }, ..] }),
         _ => true,
     };
+
+    internal static Operation Delete(string key) => new(Functions.Write, key, Value.Absent);
+}
+
+/// <summary>Special forms of the register operations. A system lists those that it supports beside its <see cref="Functions"/>.</summary>
+internal static class OptionalOperations
+{
+    /// <inheritdoc cref="Operation.IsDelete"/>
+    public const string Delete = "delete-key";
+
+    /// <summary>A compare-and-set of an absent key that takes a single request, so that it can stand in for a write.</summary>
+    public const string Create = "create-key";
+
+    /// <summary>A write that the system applies only once, however often it is sent.</summary>
+    public const string Resend = "resend-write";
 }
 
 /// <summary>The names of operations in a history.</summary>

@@ -8,7 +8,8 @@ namespace RaftTorture.Scenarios.Workloads;
 /// <summary>
 /// The contended registers of <see cref="RegisterWorkload"/>, and beside them keys that are written once. The next write to a register
 /// hides that the one before was lost. A key that is written once shows it until the end of the run. Other keys are
-/// <see cref="CasChain"/>s, which show entries that were applied twice or skipped.
+/// <see cref="CasChain"/>s, which show entries that were applied twice or skipped. If the system can delete, some of the keys that were
+/// written once are deleted later.
 /// </summary>
 public static class MixedWorkload
 {
@@ -31,7 +32,9 @@ public static class MixedWorkload
         IGenerator<Operation>[] chains = plan.IsFirstRevision || !operations.Contains(Functions.Cas)
             ? []
             : [KeyedLoad.Over(plan with { KeyCount = 1 }, number => $"{ChainPrefix}{number}", (key, own) => new CasChain(key, data, own))];
-        var once = new Mix<Operation>(random.Fork("once"), [writes, new RecentReads(writes, random.Fork("reads"), []), .. chains]);
+        IGenerator<Operation> changes =
+            plan.IsFirstRevision || !operations.Contains(OptionalOperations.Delete) ? writes : new LateDeletes(writes, []);
+        var once = new Mix<Operation>(random.Fork("once"), [changes, new RecentReads(writes, random.Fork("reads"), []), .. chains]);
         return registers with
         {
             Name = Name,
@@ -90,6 +93,28 @@ public static class MixedWorkload
 
         public IGenerator<Operation> Observe(Outcome<Operation> outcome) =>
             RegisterWorkload.Seen(outcome) is { } seen ? this with { Current = seen } : this;
+    }
+
+    /// <summary>
+    /// Deletes some keys a while after their write. A node that lags in between must lose them when it installs a snapshot.
+    /// </summary>
+    /// <param name="Writes">Takes its place while no key is due.</param>
+    /// <param name="Keys">The keys to delete, the oldest first.</param>
+    private sealed record LateDeletes(IGenerator<Operation> Writes, ImmutableArray<string> Keys) : IGenerator<Operation>
+    {
+        /// <summary>Most keys stay, because a deletion hides the loss of its key.</summary>
+        private const int OneIn = 8, KeysWaiting = 4;
+
+        private int Acknowledged { get; init; }
+
+        public Step<Operation> Next(Context context) => Keys.Length > KeysWaiting
+            ? new Step<Operation>.Emit(Operation.Delete(Keys[0]), context.Free[0], this with { Keys = Keys[1..] })
+            : Writes.Next(context).Wrap(_ => this);
+
+        public IGenerator<Operation> Observe(Outcome<Operation> outcome) =>
+            outcome is { Item: { F: Functions.Write, IsDelete: false, Key: var key }, Completion: Completion.Ok } && IsWrittenOnce(key)
+                ? this with { Acknowledged = Acknowledged + 1, Keys = Acknowledged % OneIn == 0 ? Keys.Add(key) : Keys }
+                : this;
     }
 
     /// <summary>

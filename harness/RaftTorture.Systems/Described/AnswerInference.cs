@@ -60,6 +60,23 @@ internal static partial class AnswerInference
             : Meaning.Info;
     }
 
+    /// <summary>
+    /// Classifies the answers to deletes, which are tried only on a healthy cluster. An answer is a refusal only if it is one for a write.
+    /// </summary>
+    /// <returns>Also the indeterminate answers to writes under faults, which no rule for deletes may match.</returns>
+    public static List<(Exchange Exchange, Meaning Meaning)> ClassifyDeletes(
+        IEnumerable<Exchange> deletes, List<(Exchange Exchange, Meaning Meaning)> writes) =>
+    [
+        .. from kind in deletes.GroupBy(KindOf)
+           let refusal = writes.Find(write => write.Meaning != Meaning.Ok && KindOf(write.Exchange) == kind.Key)
+           let meaning = !kind.Any(each => each.HadEffect) ? refusal.Meaning
+               : GrpcStatus.IsSuccess(kind.Key.Status) ? Meaning.Ok
+               : Meaning.Info
+           from each in kind
+           select (each, meaning),
+        .. writes.Where(write => write is { Meaning: Meaning.Info, Exchange.Moment: not Moment.Calm }),
+    ];
+
     /// <summary>Whether a deposed leader gave such an answer, with or without naming its successor. That may commit the write.</summary>
     private static bool IsAnswerToOpenWrite(Exchange write, IEnumerable<Exchange> exchanges) =>
         exchanges.Any(open => open.Moment == Moment.Deposed && open.Answer.Status == write.Answer.Status
@@ -118,7 +135,8 @@ internal static partial class AnswerInference
                     .Concat(SuccessWord().IsMatch(kind[0].Answer.Body) ? [plain.When with { Matches = whole }] : []);
                 return success.Append(plain.When).Concat(specific).Select(when => plain with { When = when });
             case Meaning.Redirect:
-                var place = FindRedirect(kind, all)!;
+                if (FindRedirect(kind, all) is not { } place)
+                    return [];
                 var named = plain with { Value = place == "" ? null : place };
                 var first = plain.When.Status is >= 300 and < 400 ? plain.When : Locate(plain.When, place);
                 return specific.Prepend(first).Where(when => when != plain.When || when.Status is >= 300 and < 400)

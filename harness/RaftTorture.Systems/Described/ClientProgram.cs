@@ -269,6 +269,7 @@ internal sealed class ClientErrorOutput
 /// <summary>
 /// The protocol of client programs: one line per request and per answer, words separated by spaces. <c>R key</c> is answered by <c>OK value</c> or <c>NIL</c>,
 /// <c>W key value</c> by <c>OK</c>, and <c>C key expected value</c> by <c>OK</c> or <c>MISS value</c>. <c>NIL</c> stands for an absent value.
+/// <c>D key</c> deletes, and <c>WRITE-AS id key value</c> is the only write of the client with that id. Both are answered by <c>OK</c>.
 /// <c>T</c> has a transaction as <see cref="TransactionJson"/>, which <c>OK</c> repeats with what was read. Every request can also be answered by
 /// <c>FAIL why</c> if it certainly did not happen, or <c>INFO why</c> if the outcome is unknown. <c>L</c> asks for the role of the node, and is answered by
 /// <c>LEADER</c> or another role, with the term and the applied index if they are known, and then any of <c>snapshot=</c>,
@@ -289,6 +290,8 @@ internal static class ClientProgramProtocol
     public static string Request(Operation operation) => operation switch
     {
         { F: Functions.Read } => $"R {operation.Key}",
+        { IsDelete: true } => $"D {operation.Key}",
+        { F: Functions.Write, ClientId: { } id } => $"WRITE-AS {id} {operation.Key} {ValueText.Scalar(operation.Value)}",
         { F: Functions.Write } => $"W {operation.Key} {ValueText.Scalar(operation.Value)}",
         { F: Functions.Cas, Value: Value.Items { Content: [var expected, var next] } } =>
             $"C {operation.Key} {(expected is Value.Nil ? Nothing : ValueText.Scalar(expected))} {ValueText.Scalar(next)}",
@@ -356,6 +359,7 @@ internal static class ClientProgramProtocol
         (Functions.Read, ["OK", var value]) => new Completion.Ok(Read(value)),
         (Functions.Read, [Nothing]) => new Completion.Ok(Value.Absent),
         (Functions.Write or Functions.Cas, ["OK"]) => new Completion.Ok(operation.Value),
+        (Functions.Write, [Nothing]) when operation.IsDelete => new Completion.Ok(Value.Absent),
         (Functions.Cas, ["MISS", var value]) => new Completion.Fail(HistoryEvent.CasMiss, Read(value)),
         (Functions.Cas, ["MISS"]) => new Completion.Fail(HistoryEvent.CasMiss),
         (Functions.Txn, ["OK", var answer]) when TransactionJson.Read(answer, operation.Value) is { } result => new Completion.Ok(result),

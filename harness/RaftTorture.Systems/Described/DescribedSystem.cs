@@ -113,11 +113,17 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
             .Union(target.Client.IsEmpty ? [] : !target.ClientHasRegisters ? [Functions.Read] : [Functions.Read, Functions.Write])
             .Union(target.Client.IsEmpty || !target.ClientHasRegisters || target.CasKeys == CasKeySupport.None ? [] : [Functions.Cas])
             .Union(target.ClientHasTransactions ? [Functions.Txn] : [])
+            .Union(target.ClientDeletes ? [OptionalOperations.Delete] : [])
+            .Union(target.DetectsDuplicates ? [OptionalOperations.Resend] : [])
+            .Union(CreatesInOneRequest ? [OptionalOperations.Create] : [])
+            .Except(Hooks?.OpenClient is null ? [] : [OptionalOperations.Delete, OptionalOperations.Resend, OptionalOperations.Create])
             .Union(target.WorkloadOperations.Select(each => each.Syntax.F).Where(f => f != Functions.Read))
             .Union(Hooks?.Operations ?? []),
     ];
 
     public bool CasCreatesKeys => target.CasKeys == CasKeySupport.All;
+
+    private bool CreatesInOneRequest => CasCreatesKeys && target.Operations.GetValueOrDefault(Functions.Cas)?.Uses("revision") is false;
 
     public ImmutableArray<CustomFault> Faults => [.. target.Faults.Select(commands => commands.ToFault(target))];
 

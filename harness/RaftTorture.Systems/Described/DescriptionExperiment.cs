@@ -44,6 +44,7 @@ internal sealed class DescriptionExperiment(ExperimentCluster cluster)
         await cluster.WaitAsync(2 * RestTime);
         await AskEachAsync();
         await (_status?.SampleCalmAsync() ?? Task.CompletedTask);
+        var deletes = _written.Operations.ContainsKey(OptionalOperations.Delete) ? await DeleteAtEachAsync() : [];
         if (cluster.Supports(FaultKind.Pause))
             await ChangeLeaderAsync();
 
@@ -52,6 +53,7 @@ internal sealed class DescriptionExperiment(ExperimentCluster cluster)
             && await cluster.RepeatAsync(OpenWriteTimeout, DeposeAsync);
         await FindEffectsAsync(from: 0);
         await (_status?.RestartBehindAsync() ?? Task.CompletedTask);
+        _exchanges.AddRange(deletes);
         return DescriptionWriter.Propose(_written, cluster.Target, cluster.All, _exchanges, _status?.Samples ?? [], wasDeposed);
     }
 
@@ -95,8 +97,9 @@ internal sealed class DescriptionExperiment(ExperimentCluster cluster)
     /// <returns>The file itself if no request with a body lacks that header.</returns>
     private TargetFile WithContentType(string type)
     {
-        var lacking = _written.Operations.Where(each => each.Key is Functions.Read or Functions.Write && each.Value.Body is not null
-            && each.Value.Grpc is null && !each.Value.Headers.Keys.Contains(ContentType, StringComparer.OrdinalIgnoreCase));
+        var lacking = _written.Operations.Where(each => each.Key is Functions.Read or Functions.Write or OptionalOperations.Delete
+            && each.Value is { Body: not null, Grpc: null }
+            && !each.Value.Headers.Keys.Contains(ContentType, StringComparer.OrdinalIgnoreCase));
         return lacking.Aggregate(_written, (file, each) => file with
         {
             Operations = file.Operations.SetItem(each.Key, each.Value with { Headers = each.Value.Headers.Add(ContentType, type) }),
@@ -123,6 +126,24 @@ internal sealed class DescriptionExperiment(ExperimentCluster cluster)
             return servers.Count > 0;
         });
         return servers is [var only] ? only : null;
+    }
+
+    /// <summary>Asks each node to delete a key, and reads whether the key is gone.</summary>
+    private async Task<List<Exchange>> DeleteAtEachAsync()
+    {
+        var deletes = new List<Exchange>();
+        foreach (var node in cluster.All)
+        {
+            // A newer key takes over as the one that shows whether reads are served.
+            var (key, value) = cluster.Known;
+            if (!await cluster.AwaitServiceAsync() || await cluster.DeleteAsync(node, key) is not { } answer)
+                continue;
+            await cluster.WaitAsync(RestTime);
+            var isGone = !await cluster.MayBeStoredAsync(key, value);
+            deletes.Add(new(IsWrite: true, Moment.Calm, node, key, null, answer) { HadEffect = isGone });
+        }
+
+        return deletes;
     }
 
     private async Task FindEffectsAsync(int from)
@@ -273,10 +294,13 @@ internal enum Moment
     Restarted,
 }
 
-/// <summary>A read or a write, and the answer to it.</summary>
-/// <param name="Value">What was written, or what the key of a read has; null for an absent key.</param>
+/// <summary>A read, a write or a delete, and the answer to it.</summary>
+/// <param name="Value">What was written, or what the key of a read has; null for an absent key and for a delete.</param>
 internal sealed record Exchange(bool IsWrite, Moment Moment, NodeEndpoint Node, string Key, string? Value, HttpOutcome.Answered Answer)
 {
     /// <summary>False only if the value of a write was later seen to be absent.</summary>
     public bool HadEffect { get; set; }
+
+    /// <summary>Its name in <see cref="TargetFile.Operations"/>.</summary>
+    public string Operation => !IsWrite ? Functions.Read : Value is null ? OptionalOperations.Delete : Functions.Write;
 }

@@ -29,18 +29,21 @@ internal static partial class DescriptionWriter
                 problems.Add($"the leader keeps changing: {count} elections were seen while it had its majority. Check the election timer");
         }
 
-        foreach (var f in written.Client.IsEmpty ? (string[])[Functions.Read, Functions.Write] : [])
+        var byOperation = exchanges.ToLookup(each => each.Operation);
+        foreach (var name in new[] { Functions.Read, Functions.Write, OptionalOperations.Delete }.Where(written.Operations.ContainsKey))
         {
-            Exchange[] own = [.. exchanges.Where(each => each.IsWrite == (f == Functions.Write))];
-            var answers = AnswerInference.Classify(own, all, wasDeposed);
-            var (form, rules) = (working.Operations[f], AnswerInference.FindRules(answers, all));
-            if (form == written.Operations[f] && !form.Answers.IsEmpty && answers.TrueForAll(each => IsReadBy(form, each)))
+            var (f, own) = (name == OptionalOperations.Delete ? Functions.Delete : name, byOperation[name].ToArray());
+            var answers = name == OptionalOperations.Delete
+                ? AnswerInference.ClassifyDeletes(own, AnswerInference.Classify([.. byOperation[Functions.Write]], all, wasDeposed))
+                : AnswerInference.Classify(own, all, wasDeposed);
+            var (form, rules) = (working.Operations[name], AnswerInference.FindRules(answers, all));
+            if (form == written.Operations[name] && !form.Answers.IsEmpty && answers.TrueForAll(each => IsReadBy(form, each)))
                 continue;
             Meaning[] needed = f == Functions.Read ? [Meaning.Ok, Meaning.Absent] : [Meaning.Ok];
             problems.AddRange(needed.Where(meaning => !rules.Exists(rule => rule.Then == meaning)).Select(meaning =>
                 $"no rule of '{f}' with 'then: {Word(meaning)}' was found. The answers were: "
-                + string.Join("; ", answers.Select(each => each.Exchange.Answer.Quote()).Distinct().Take(6))));
-            var decided = own.ToLookup(each => rules.Find(rule => rule.Fits(each)));
+                + string.Join("; ", own.Select(each => each.Answer.Quote()).Distinct().Take(6))));
+            var decided = answers.Select(each => each.Exchange).ToLookup(each => rules.Find(rule => rule.Fits(each)));
             yaml.AddRange(OperationSection(written, f, form, rules, rule => CommentOn(rule, [.. decided[rule]], wasDeposed)));
         }
 

@@ -110,6 +110,10 @@ internal sealed class ExperimentCluster(
     /// <inheritdoc cref="WriteAsync"/>
     public Task<HttpOutcome.Answered?> ReadAsync(NodeEndpoint node, string key) => SendAsync(Functions.Read, node, key, "", AnswerTimeout);
 
+    /// <inheritdoc cref="WriteAsync"/>
+    public Task<HttpOutcome.Answered?> DeleteAsync(NodeEndpoint node, string key) =>
+        SendAsync(OptionalOperations.Delete, node, key, "", AnswerTimeout);
+
     public async Task<StatusSample> AskStatusAsync(Moment moment)
     {
         var answers = await Task.WhenAll(Running.Select(async node =>

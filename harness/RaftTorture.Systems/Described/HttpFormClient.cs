@@ -30,7 +30,8 @@ internal sealed class HttpFormClient(TargetFile target, NodeEndpoint home, IRead
     {
         if (target.CasKeys.Excludes(operation))
             return new Completion.Fail(Completion.Unsupported);
-        var form = target.Operations.GetValueOrDefault(operation.F) ?? throw new ArgumentException($"{target.Name} has no operation {operation}");
+        var form = target.Operations.GetValueOrDefault(operation.IsDelete ? OptionalOperations.Delete : operation.F)
+            ?? throw new ArgumentException($"{target.Name} has no operation {operation}");
         return operation is { F: Functions.Cas, Value: Value.Items { Content: [var expected, _] } } && form.Uses("revision")
             ? await CasByRevisionAsync(form, operation, expected, deadline)
             : await SendAsync(form, operation, deadline);
@@ -62,7 +63,9 @@ internal sealed class HttpFormClient(TargetFile target, NodeEndpoint home, IRead
     private async Task<Completion> SendAsync(OperationForm form, Operation operation, CancellationToken deadline)
     {
         var (node, words) = (home, WordsOf(operation, form.Syntax));
-        if (form.Uses("request")) // A redirected request keeps its number: it is the same request.
+        if (operation.ClientId is { } id)
+            words = NodeWords.With(NodeWords.With(words, "process", $"{id}"), "request", "1");
+        else if (form.Uses("request")) // A redirected request keeps its number: it is the same request.
             words = NodeWords.With(words, "request", $"{target.Run.Requests.AddOrUpdate(Process, 1, (_, last) => last + 1)}");
         for (var redirects = 0; ; redirects++)
         {

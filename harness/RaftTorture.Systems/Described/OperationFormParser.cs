@@ -21,6 +21,7 @@ internal sealed class OperationFormParser(TemplateParser words, TargetFile targe
         (Functions.Write, ["key", "value"]),
         (Functions.Cas, ["key", "value", "expected", "revision"]),
         (Functions.Txn, ["value"]),
+        (Functions.Delete, ["key"]),
     ];
 
     private static readonly ImmutableSortedDictionary<string, Meaning> Meanings =
@@ -39,8 +40,8 @@ internal sealed class OperationFormParser(TemplateParser words, TargetFile targe
     /// <exception cref="PlanException">An operation is invalid.</exception>
     public ImmutableSortedDictionary<string, OperationForm> All(YamlFieldReader fields) => Known
         .Where(each => fields.Has(each.F) && !(each.F == Functions.Cas && fields.Has("client") && fields.Fields(each.F)!.Names.SequenceEqual(["keys"])) && !TargetYaml.IsOfClient(fields, each.F))
-        .ToImmutableSortedDictionary(each => each.F, each => Operation(
-            each.F, fields.Fields(each.F)!, each.Words, canBeLearned: each.F is Functions.Read or Functions.Write));
+        .ToImmutableSortedDictionary(each => each.F == Functions.Delete ? OptionalOperations.Delete : each.F, each => Operation(
+            each.F, fields.Fields(each.F)!, each.Words, canBeLearned: each.F is Functions.Read or Functions.Write or Functions.Delete));
 
     /// <summary>
     /// Parses <c>workloads</c>: for HTTP a mapping from each workload to its requests; for a client program a list of workloads, or a
@@ -263,7 +264,7 @@ internal sealed class OperationFormParser(TemplateParser words, TargetFile targe
         // Elsewhere these meanings would record events that never happened.
         var only = Meanings[then] switch
         {
-            Meaning.Absent when syntax?.MayBeAbsent != true => Functions.Read,
+            Meaning.Absent when syntax?.MayBeAbsent != true && f != Functions.Delete => Functions.Read,
             Meaning.Miss => Functions.Cas,
             Meaning.Compacted => Functions.Watch,
             _ => f,

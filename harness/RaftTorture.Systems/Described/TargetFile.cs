@@ -135,6 +135,11 @@ internal sealed record TargetFile
     /// <summary>Whether the client program has transactions over several keys.</summary>
     public bool ClientHasTransactions { get; init; }
 
+    public bool ClientDeletes { get; init; }
+
+    /// <summary>Whether the system applies a resent write only once (Raft, section 8).</summary>
+    public bool DetectsDuplicates { get; init; }
+
     /// <summary>How nodes tell their clock; null if they do not.</summary>
     public ClockReadingForm? Clock { get; init; }
 

@@ -22,7 +22,7 @@ internal static class TargetYaml
         "name", "command", "arguments", "join", "directory", "peer", "ports", "environment", "image", "files", "start", "after-start", "durable", "ready", "leader", "clock", "operator", "log", "trace", "client",
         Functions.Read, Functions.Write, Functions.Cas, Functions.Txn, "data-files", "log-patterns", "resources", "voters", "digest",
         "local-read", "install", "version-command", "workloads", "config-files", "faults", "checkers", "capture-messages",
-        "proto", "proto-path",
+        "proto", "proto-path", Functions.Delete, "detects-duplicates",
         "user", "data", "compose", "peer-separator", "max-value-bytes", "status-checks", "expected", "fail-on", "wall-clocks",
         "disk-size-mib", "witnesses", "operations",
     ];
@@ -97,6 +97,8 @@ internal static class TargetYaml
             LeaderLines = IsOfClient(fields, "leader") ? null : LeaderLinesOf(fields.Fields("leader")),
             ClientTellsLeader = IsOfClient(fields, "leader"),
             ClientHasTransactions = IsOfClient(fields, Functions.Txn),
+            ClientDeletes = IsOfClient(fields, Functions.Delete),
+            DetectsDuplicates = fields.Boolean("detects-duplicates") ?? false,
             ClientTellsClock = IsOfClient(fields, "clock"),
             ClientTellsDigest = IsOfClient(fields, "digest"),
             Clock = IsOfClient(fields, "clock") ? null : forms.Clock(fields.Fields("clock")),
@@ -163,6 +165,11 @@ internal static class TargetYaml
         var read = target.Operations.GetValueOrDefault(Functions.Read);
         if (target.Operations.GetValueOrDefault(Functions.Cas)?.Uses("revision") == true && !HasReference(read))
             throw fields.Refusal(Functions.Cas, "has {revision}: add 'revision' to each rule of 'read' that has 'then: ok'");
+        var hasIds = target.Operations.GetValueOrDefault(Functions.Write) is { } write && write.Uses("process") && write.Uses("request");
+        if (target.DetectsDuplicates && target.Client.IsEmpty && !hasIds)
+            throw fields.Refusal("detects-duplicates", "needs a 'write' that identifies each request by {process} and {request}");
+        if (target.Operations.ContainsKey(OptionalOperations.Delete) && !target.Operations.ContainsKey(Functions.Write))
+            throw fields.Refusal(Functions.Delete, "needs a 'write' request beside it");
         if (target.WorkloadOperations.Any(each => each.Form?.Uses("tag") == true) && !HasReference(consume))
             throw fields.Refusal("workloads", "has {tag}: add 'tag' to each rule of 'consume' that has 'then: ok'");
         if (target.ConfigFiles.IsEmpty && root.AllNodes.OfType<YamlScalarNode>().FirstOrDefault(text => Uses(text, "config")) is { } user)
@@ -304,6 +311,8 @@ internal static class TargetYaml
         if (target.Client.IsEmpty && target.WorkloadOperations.IsEmpty
             && !(target.Operations.ContainsKey(Functions.Read) && target.Operations.ContainsKey(Functions.Write)))
             throw fields.Refusal("a target file needs a 'read' and a 'write', or a 'client' program that does them");
+        if (!target.Client.IsEmpty && target.Operations.ContainsKey(OptionalOperations.Delete))
+            throw fields.Refusal(Functions.Delete, "is a request, but the client program does all operations: write 'delete: client'");
         if (!target.Client.IsEmpty && !target.Operations.IsEmpty)
             throw fields.Refusal("client", "does all operations: leave out 'read', 'write' and the request of 'cas'");
         if (target.Client.IsEmpty && target.CasKeys == CasKeySupport.None)

@@ -29,9 +29,13 @@ local-read:
 write:
   request: POST /v3/kv/put
   body: '{"key": "{key.base64}", "value": "{value.base64}"}'
-  answers:
+  answers: &written
     - {status: 200, json: /header, then: ok}
     - {matches: "etcdserver: too many requests", then: fail}
+delete:
+  request: POST /v3/kv/deleterange
+  body: '{"key": "{key.base64}"}'
+  answers: *written
 cas:
   request: POST /v3/kv/txn
   body: >-

@@ -74,6 +74,7 @@ internal sealed class EtcdClient(Uri node, ValueShape shape, bool isSerializable
     internal (string Path, JsonObject Body) RequestOf(Operation operation) => operation switch
     {
         { F: Functions.Read } => ("/v3/kv/range", new JsonObject { ["key"] = Encoded(operation.Key), ["serializable"] = isSerializable }),
+        { IsDelete: true } => ("/v3/kv/deleterange", new JsonObject { ["key"] = Encoded(operation.Key) }),
         { F: Functions.Write } => ("/v3/kv/put", Put(operation.Key, operation.Value)),
         { F: Functions.Cas, Value: Value.Items { Content: [var expected, var next] } } => (Txn, new JsonObject
         {

@@ -45,7 +45,7 @@ internal sealed class EtcdSystem(SystemContext setting, string program) : IOpera
     public ImmutableArray<string> Operations =>
     [
         Functions.Read, Functions.Write, Functions.Cas, Functions.Txn, Functions.Acquire, Functions.Release,
-        Functions.Put, Functions.Delete, Functions.Watch,
+        Functions.Put, Functions.Delete, Functions.Watch, OptionalOperations.Delete, OptionalOperations.Create,
     ];
 
     public ImmutableArray<CustomFault> Faults => [new("defragment", DefragmentAsync, WasDefragmentedAsync)];

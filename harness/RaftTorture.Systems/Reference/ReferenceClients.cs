@@ -46,6 +46,7 @@ internal sealed class ReferenceClient(KvClient client, ValueShape shape, bool re
     internal static KvCommand ToCommand(Operation operation) => operation switch
     {
         { F: Functions.Read } => new KvCommand.Get(operation.Key),
+        { IsDelete: true } => new KvCommand.Delete(operation.Key),
         { F: Functions.Write } => new KvCommand.Put(operation.Key, ValueText.Scalar(operation.Value)),
         { F: Functions.Cas, Value: Value.Items { Content: [var expected, var next] } } =>
             new KvCommand.Cas(operation.Key, expected is Value.Nil ? null : ValueText.Scalar(expected), ValueText.Scalar(next)),

@@ -42,7 +42,7 @@ internal sealed class ReferenceSystem(ReferenceSystemOptions options) : IOperate
 
     public ImmutableArray<int> ServedPorts { get; } = [ClientPort, AdminPort];
 
-    public ImmutableArray<string> Operations => Functions.All;
+    public ImmutableArray<string> Operations => [.. Functions.All, OptionalOperations.Delete, OptionalOperations.Create];
 
     public int PeerPort => 7001;
 

@@ -7,8 +7,9 @@ using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 namespace DotNextStore;
 
 /// <summary>A command of the log.</summary>
+/// <param name="Value">Null deletes the key.</param>
 /// <param name="Expected">The value that the key must have, null for none. Only for a compare-and-set.</param>
-internal sealed record Command(string Key, string Value, bool IsCas = false, string? Expected = null);
+internal sealed record Command(string Key, string? Value, bool IsCas = false, string? Expected = null);
 
 /// <summary>What the state machine tells the caller that waits for a command.</summary>
 internal sealed class Outcome
@@ -50,7 +51,7 @@ internal sealed class Store(DirectoryInfo directory, int snapshotThreshold) : Si
         outcome.Found = Read(command.Key);
         outcome.IsSet = !command.IsCas || outcome.Found == command.Expected;
         if (outcome.IsSet)
-            _values = _values.SetItem(command.Key, command.Value);
+            _values = command.Value is null ? _values.Remove(command.Key) : _values.SetItem(command.Key, command.Value);
         outcome.IsApplied = true;
     }
 }

@@ -29,6 +29,7 @@ var voterID = regexp.MustCompile(`Suffrage:Voter ID:(\S+)`)
 type command struct {
 	Key, Value string
 	IsCas      bool
+	IsDelete   bool `json:",omitempty"`
 	Expected   *string
 }
 
@@ -68,7 +69,9 @@ func (s *store) Apply(entry *raft.Log) interface{} {
 	s.Lock()
 	defer s.Unlock()
 	s.Index = entry.Index
-	if isSet {
+	if c.IsDelete {
+		delete(s.Values, c.Key)
+	} else if isSet {
 		s.Values[c.Key] = c.Value
 	}
 	return outcome{found, isSet}
@@ -149,6 +152,8 @@ func (s *server) keys(w http.ResponseWriter, r *http.Request) {
 	case http.MethodPut:
 		value, _ := io.ReadAll(r.Body)
 		c.Value = string(value)
+	case http.MethodDelete:
+		c.IsDelete = true
 	case http.MethodPost:
 		c.IsCas = true
 		if err := json.NewDecoder(r.Body).Decode(&c); err != nil {

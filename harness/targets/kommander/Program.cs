@@ -84,6 +84,8 @@ app.MapPut("/keys/{key}", async (string key, HttpContext http) =>
     return await ReplicateAsync(new Command(Guid.NewGuid(), key, await body.ReadToEndAsync()), http);
 });
 
+app.MapDelete("/keys/{key}", (string key, HttpContext http) => ReplicateAsync(new Command(Guid.NewGuid(), key, Value: null), http));
+
 app.MapPost("/keys/{key}/cas", async (string key, CasRequest request, HttpContext http) =>
     await ReplicateAsync(new Command(Guid.NewGuid(), key, request.Value, IsCas: true, request.Expected), http));
 

@@ -6,8 +6,9 @@ namespace KommanderStore;
 
 /// <summary>A command of the log.</summary>
 /// <param name="Id">Finds the caller that waits for it.</param>
+/// <param name="Value">Null deletes the key.</param>
 /// <param name="Expected">The value that the key must have, null for none. Only for a compare-and-set.</param>
-internal sealed record Command(Guid Id, string Key, string Value, bool IsCas = false, string? Expected = null);
+internal sealed record Command(Guid Id, string Key, string? Value, bool IsCas = false, string? Expected = null);
 
 /// <summary>What became of a command.</summary>
 /// <param name="IsSet">False if a compare-and-set found another value.</param>
@@ -46,7 +47,9 @@ internal sealed class Store
     {
         var found = Read(command.Key);
         var isSet = !command.IsCas || found == command.Expected;
-        if (isSet)
+        if (command.Value is null)
+            _values.TryRemove(command.Key, out _);
+        else if (isSet)
             _values[command.Key] = command.Value;
         if (_waiting.TryRemove(command.Id, out var waiting))
             waiting.SetResult(new Outcome(isSet, found));

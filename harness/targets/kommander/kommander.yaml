@@ -17,11 +17,14 @@ read:
 write:
   request: PUT /keys/{key}
   body: "{value}"
-  answers:
+  answers: &written
     - {status: 200, then: ok}
     - {status: 307, then: redirect}
     # Said before anything is proposed.
     - {status: 503, matches: no leader, then: fail}
+delete:
+  request: DELETE /keys/{key}
+  answers: *written
 cas:
   request: POST /keys/{key}/cas
   headers: {Content-Type: application/json}

@@ -38,10 +38,15 @@ read:
 write:
   request: POST /kv
   body: '{"op": "put", "key": {key.json}, "value": {value.json}}'
-  answers:
+  answers: &written
     - {json: /status, is: ok, then: ok}
     - {status: 307, then: redirect, value: /leader}
     - {json: /status, is: no-leader, then: fail}
+
+delete:
+  request: POST /kv
+  body: '{"op": "delete", "key": {key.json}}'
+  answers: *written
 
 cas:
   request: POST /kv

@@ -144,6 +144,8 @@ def perform(connection, words, reads):
         return poll(connection, int(words[2]))
     if words[0] == "W":
         return publish(connection, words[1], words[2])
+    if words[0] == "D":
+        return publish(connection, words[1], "", {"KV-Operation": "DEL"})
     # A read changes nothing, so one without an answer did not happen.
     try:
         if words[0] == "R":

@@ -21,6 +21,7 @@ after-start:
   once: [/usr/bin/python3, "{here}/bucket.py", create, "{first.ip}", "{port.client}", "{count}", "{workload}", "{option:storage=file|memory}"]
 client: [/usr/bin/python3, -S, "{here}/bucket.py", "{ip}", "{port.client}", "{option:reads=leader|confirmed}"]
 workloads: [register, log]
+delete: client
 # Who leads the bucket's stream. The cluster's own leader may be another node.
 # Version 2.9 reports neither terms nor Raft indexes. The stream's last sequence number stands in for the applied index.
 leader:

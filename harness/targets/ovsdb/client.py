@@ -158,6 +158,11 @@ class Client:
     def perform(self, operation, key, *values):
         if operation == "R":
             return "OK " + (self.read(key) or "NIL")
+        if operation == "D":
+            # A stale follower that lacks the key would answer by itself. Changing another row makes it ask the leader.
+            marker = {"op": "insert", "table": "kv", "row": {"key": "last-deleted", "value": key}}
+            self.write({"op": "delete", **where(key)}, {"op": "delete", **where("last-deleted")}, marker)
+            return "OK"
         insert = {"op": "insert", "table": "kv", "row": {"key": key, "value": values[-1]}}
         if operation == "W":
             self.write({"op": "delete", **where(key)}, insert)

@@ -8,6 +8,7 @@ ports: {client: 6640, peer: 6644, control: 6641}
 start: in-order
 client: [/usr/bin/python3, -S, "{here}/client.py", "{port.client}", "{ip}", ["{peer}"]]
 peer: "{ip}"
+delete: client
 leader: client
 digest: client
 data-files: ["{data}/test.db"]

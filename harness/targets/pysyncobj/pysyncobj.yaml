@@ -16,10 +16,13 @@ read:
 write:
   request: PUT /keys/{key}
   body: "{value}"
-  answers:
+  answers: &written
     - {status: 200, then: ok}
     # Said before anything is proposed.
     - {status: 503, then: fail}
+delete:
+  request: DELETE /keys/{key}
+  answers: *written
 cas:
   request: POST /keys/{key}/cas
   body: '{"expected": {expected.json}, "value": {value.json}}'

@@ -20,7 +20,10 @@ class Store(SyncObj):
 
     @replicated
     def write(self, key, value):
-        self.values[key] = value
+        if value is None:
+            self.values.pop(key, None)
+        else:
+            self.values[key] = value
 
     @replicated
     def cas(self, key, expected, value):
@@ -48,6 +51,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def do_PUT(self):
         self.replicate(self.store.write, lambda _: (200, None), self.key(), self.body().decode())
+
+    def do_DELETE(self):
+        self.replicate(self.store.write, lambda _: (200, None), self.key(), None)
 
     def do_POST(self):
         request = json.loads(self.body())

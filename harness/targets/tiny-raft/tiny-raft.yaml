@@ -19,11 +19,15 @@ read:
 write:
   request: PUT /keys/{key}
   body: "{value}"
-  answers:
+  answers: &written
     - {status: 200, then: ok}
     - {status: 307, then: redirect}
     # It says so before it has written anything. The outcome of a 504 is unknown, so it has no rule.
     - {status: 503, matches: no leader, then: fail}
+
+delete:
+  request: DELETE /keys/{key}
+  answers: *written
 
 cas:
   request: POST /keys/{key}/cas

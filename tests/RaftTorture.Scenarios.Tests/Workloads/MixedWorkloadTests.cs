@@ -59,6 +59,19 @@ public sealed class MixedWorkloadTests
         Assert.That(replicas.Select(replica => state.Except(replica).Any()), Is.Not.Empty.And.All.True);
     }
 
+    [TestCase(1, 0, 0)]
+    [TestCase(2, 40, 70)]
+    public void Some_keys_are_deleted_after_their_only_write(int revision, int least, int most)
+    {
+        var plan = new Plan { Seed = 1, Revision = revision };
+        var load = WorkloadCatalog.Create(plan, new PlainData(), Functions.Read, Functions.Write, OptionalOperations.Delete).Load;
+
+        var sent = new Playback<Operation>(answer: each => Apply(each.Item, [])).Take(load, 2000).Select(each => each.Item);
+
+        var deleted = sent.Where(each => each.IsWrite).GroupBy(each => each.Key, each => each.IsDelete).Where(key => key.Contains(true));
+        Assert.That(deleted.ToList(), Has.Count.InRange(least, most).And.All.EqualTo(new[] { false, true }));
+    }
+
     [Test]
     public void The_final_reads_cover_every_key()
     {

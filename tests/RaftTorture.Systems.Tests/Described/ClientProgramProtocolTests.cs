@@ -28,6 +28,9 @@ public sealed class ClientProgramProtocolTests
         new(Write, "FAIL not leader", new Completion.Fail("not leader")),
         new(Write, "INFO", new Completion.Unknown("unknown")),
         new(Write, "Traceback (most recent call last):", new Completion.Unknown("the client program answered 'Traceback (most recent call last):', which is not valid in the protocol")),
+        new(Write, "NIL", new Completion.Unknown("the client program answered 'NIL', which is not valid in the protocol")),
+        new(Operation.Delete("k"), "OK", new Completion.Ok(Value.Absent)),
+        new(Operation.Delete("k"), "NIL", new Completion.Ok(Value.Absent)),
         new(Cas, "OK", new Completion.Ok(Cas.Value)),
         new(Cas, "MISS c", new Completion.Fail(HistoryEvent.CasMiss, Value.Of("c"))),
         new(Cas, "MISS NIL", new Completion.Fail(HistoryEvent.CasMiss, Value.Absent)),
@@ -41,6 +44,11 @@ public sealed class ClientProgramProtocolTests
     [TestCaseSource(nameof(Lines))]
     public void An_answer_says_how_an_operation_ended(Operation operation, string line, Completion completion) =>
         Assert.That(ClientProgramProtocol.Completion(operation, line), Is.EqualTo(completion));
+
+    [Test]
+    public void A_delete_and_a_write_that_will_be_resent_have_their_own_lines() => Assert.That(
+        new[] { Operation.Delete("k"), Write with { ClientId = 7 }, Write }.Select(each => ClientProgramProtocol.Request(each)),
+        Is.EqualTo(["D k", "WRITE-AS 7 k b", "W k b"]));
 
     [TestCase("LEADER 3 17", true, 3, 17)]
     [TestCase("FOLLOWER", false, 0, long.MaxValue)]

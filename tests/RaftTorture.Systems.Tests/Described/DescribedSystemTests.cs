@@ -116,6 +116,23 @@ public sealed class DescribedSystemTests
         Assert.That(target.Run.Requests.OrderBy(each => each.Key).Select(each => each.Value), Is.EqualTo(new long[] { 2, 1 }));
     }
 
+    [TestCase("", false, false)]
+    [TestCase("delete: {request: 'DELETE /{key}', answers: [{status: 200, then: ok}, {status: 404, then: absent}]}", true, false)]
+    [TestCase("detects-duplicates: true", false, true)]
+    public void Nothing_is_deleted_or_resent_unless_the_file_asks_for_it(string field, bool deletes, bool resends)
+    {
+        using var system = new DescribedSystem(TargetYaml.Parse(Least.Replace("PUT /", "PUT /{process}/{request}/") + field, "t.yaml"), []);
+
+        Assert.That(new[] { OptionalOperations.Delete, OptionalOperations.Resend }.Select(name => system.Operations.Contains(name)),
+            Is.EqualTo([deletes, resends]));
+    }
+
+    [TestCase("detects-duplicates: true")]
+    [TestCase("delete: client")]
+    [TestCase("delete: {request: 'DELETE /{value}', answers: [{status: 200, then: ok}]}")]
+    public void A_delete_or_a_retry_that_cannot_work_is_refused_with_its_line(string field) =>
+        Assert.That(() => TargetYaml.Parse(Least + field, "t.yaml"), Throws.Exception.With.Message.StartsWith("t.yaml, line 5: "));
+
     [TestCase("1766376000", ExpectedResult = "04:00:00.000")]
     [TestCase("1766376000250", ExpectedResult = "04:00:00.250")]
     [TestCase("1766376000250000000", ExpectedResult = "04:00:00.250")]

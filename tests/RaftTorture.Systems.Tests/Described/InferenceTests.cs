@@ -160,6 +160,17 @@ public sealed class InferenceTests
     public void A_status_that_does_not_follow_the_leader_gets_no_condition() =>
         Assert.That(StatusYaml(node => $$"""{"is_leader": {{(node.Index == 2 ? "true" : "false")}}}"""), Does.Not.Contain("when"));
 
+    [Test]
+    public void A_delete_is_a_success_only_if_its_key_was_gone([Values] bool wasGone)
+    {
+        var target = TargetYaml.Parse(Short + "\ndelete: {request: 'DELETE /{key}'}", "short.yaml", mayBeIncomplete: true);
+        Exchange[] seen = [.. Served, Write(0, 204, "", wasGone) with { Value = null }];
+
+        var proposal = DescriptionWriter.Propose(target, target, All, seen, [], wasDeposed: true);
+
+        Assert.That(proposal.Yaml.Any(line => line.Contains("{status: 204, then: ok}")), Is.EqualTo(wasGone));
+    }
+
     [TestCase("expected:")]
     [TestCase("expected:\n  findings:\n  gaps:")]
     public void Expectations_may_be_empty(string yaml) =>

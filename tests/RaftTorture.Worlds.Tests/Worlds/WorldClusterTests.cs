@@ -80,6 +80,19 @@ public sealed class WorldClusterTests
     }
 
     [Test]
+    public async Task A_segmentation_fault_is_reported_even_if_the_node_may_exit()
+    {
+        await using var story = await WorldStory.StartAsync();
+        story.World.Lives[1].IsEndExpected = true;
+
+        // The .NET runtime answers the first SIGSEGV by removing its handler.
+        for (var sent = 0; sent < 50 && !story.World.Lives[1].Ended.Wait(100); sent++)
+            Process.Start("kill", ["-SEGV", $"{story.World.Lives[1].Pid}"]).WaitForExit();
+        await Eventually.IsTrue(() => story.Cluster.UnexpectedExits.Count == 1, "the exit is noticed");
+        Assert.That(story.Cluster.UnexpectedExits[0].Code, Is.EqualTo(128 + 11));
+    }
+
+    [Test]
     public async Task A_node_that_ends_otherwise_just_before_our_kill_reaches_it_is_reported()
     {
         var kernel = new NumbKernel();

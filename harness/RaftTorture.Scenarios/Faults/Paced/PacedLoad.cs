@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Scenarios.Generators;
@@ -155,7 +156,7 @@ internal sealed class PacedLoad(Plan plan, Workload workload) : IGenerator<Opera
             .Where(write => write.Item.Completion is not Completion.Fail)
             .OrderBy(write => write.Item.Completion is Completion.Ok ? distances[write.Index] : unknownRank)
             .Select(write => write.Item.Key);
-        return _chains.Where(chain => chain.SentNs >= sinceNs).Select(chain => chain.Key).Reverse().Concat(once);
+        return _chains.Where(chain => chain.SentNs >= sinceNs).Select(chain => chain.Key).Reverse().Union(once);
     }
 
     private Step<Operation>? NextOfBurst(Context context)
@@ -290,6 +291,7 @@ internal sealed class Burst(ImmutableArray<string> nodes, int count)
 internal sealed class Audit(string? node, long sinceNs, IReadOnlyList<string> otherKeys)
 {
     private readonly List<string> _answeredElsewhere = [];
+    private readonly ConcurrentDictionary<string, Value> _values = new();
     private volatile int _total = -1, _read;
 
     public long SinceNs => sinceNs;
@@ -306,6 +308,9 @@ internal sealed class Audit(string? node, long sinceNs, IReadOnlyList<string> ot
 
     public bool IsComplete => _read == _total;
 
+    /// <summary>Whether the two audits have read different values of some key.</summary>
+    public bool DiffersFrom(Audit other) => _values.Any(each => other._values.TryGetValue(each.Key, out var value) && value != each.Value);
+
     public Queue<string> Begin(string[] keys)
     {
         _total = keys.Length;
@@ -318,14 +323,16 @@ internal sealed class Audit(string? node, long sinceNs, IReadOnlyList<string> ot
     /// <param name="home">The node that the client connects to.</param>
     public void Saw(Outcome<Operation> read, string home)
     {
-        if (read.Completion is Completion.Ok && (node is null || (read.AnsweredBy ?? read.SentTo ?? home) == node))
+        var key = read.Item.F == Functions.Txn ? MicroOperation.In(read.Item.Value)[0].Key : read.Item.Key;
+        if (read.Completion is Completion.Ok ok && (node is null || (read.AnsweredBy ?? read.SentTo ?? home) == node))
         {
+            _values[key] = ok.Value;
             _read++;
             return;
         }
 
         if (read.Completion is Completion.Ok && !_answeredElsewhere.Contains(home))
             _answeredElsewhere.Add(home);
-        Unread!.Enqueue(read.Item.F == Functions.Txn ? MicroOperation.In(read.Item.Value)[0].Key : read.Item.Key);
+        Unread!.Enqueue(key);
     }
 }

@@ -74,6 +74,8 @@ public sealed class ReplicaExam
             yield break;
         }
 
+        var audits = new SortedDictionary<string, Audit>(StringComparer.Ordinal);
+
         // The last leader stays cut off until the next election. It is behind then, and cannot win that.
         var retriesEndNs = _scene.NowNs + (long)(RetryLimits * _scene.Plan.LivenessSeconds * 1e9);
         foreach (var (attempt, wanted) in Enumerable.Range(0, Attempts).SelectMany(n => left.Select(node => (n, node))).ToArray())
@@ -102,8 +104,13 @@ public sealed class ReplicaExam
         {
             var audit = new Audit(leader, 0, keys);
             yield return _scene.Read(audit, ReadBudgetNs);
-            if (audit.Read > 0 && left.Remove(leader))
-                examined(leader, audit.Read, audit.Total);
+            if (audit.Read == 0 || !left.Remove(leader) || !audits.TryAdd(leader, audit))
+                yield break;
+            examined(leader, audit.Read, audit.Total);
+
+            // An indeterminate write may take effect late, so a difference breaks the history only if the earlier node repeats its answer.
+            if (!_scene.Plan.IsFirstRevision)
+                left.AddRange([.. audits.Where(earlier => earlier.Value.DiffersFrom(audit)).Select(earlier => earlier.Key).Except(left)]);
         }
     }
 

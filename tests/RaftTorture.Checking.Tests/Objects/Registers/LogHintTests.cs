@@ -140,6 +140,16 @@ internal sealed class LogHintTests
         Assert.That(hint.Log.Summary, Does.StartWith("left out").And.Contain(why));
     }
 
+    [Test]
+    public void A_deleted_key_is_neither_blamed_nor_decided_by_the_log()
+    {
+        var history = Story.Of(Seen + "\n7 invoke write gone x\n7 ok\n7 invoke write gone null\n7 ok");
+
+        var hint = LogHint.Of([Log("n1", "a b d")], history, Unknown);
+
+        Assert.That((hint.Seen.Validity, hint.Log.Validity), Is.EqualTo((Validity.Unknown, Validity.Valid)));
+    }
+
     private static LogHint Of(Verdict seen, params CommittedLog[] logs) => LogHint.Of(logs, Story.Of(Seen), seen);
 
     /// <param name="values">What the key was changed to, entry by entry.</param>

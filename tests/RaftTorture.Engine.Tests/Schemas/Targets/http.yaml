@@ -25,12 +25,14 @@ read:
     - {status: [200, 203], then: ok, value: /value, decode: base64, revision: /index}
     - {json: /error, is: not-found, then: absent}
 write:
-  request: PUT /keys/{key}
+  request: PUT /keys/{key}?client={process}&request={request}
   port: admin
   answered-by: /node
   headers: {Content-Type: text/plain}
   body: "{value}"
   answers: [{status: 200, then: ok}, {matches: no leader, then: fail}]
+detects-duplicates: true
+delete: {request: "DELETE /keys/{key}", answers: {status: 200, then: ok}}
 cas:
   keys: existing
   answered-by: header X-Node

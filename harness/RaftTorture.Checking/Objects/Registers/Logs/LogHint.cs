@@ -53,13 +53,16 @@ public sealed record LogHint(Verdict Seen, Verdict Log)
         }
 
         var byKey = KeyCalls.Of(history);
-        KeyLogComparison[] keys = [.. byKey.Select(calls => new KeyLogComparison(calls))];
+
+        // Deleted keys are left out, because an entry without a value may be a deletion or a read.
+        var isDeleted = byKey.ToLookup(key => key.Calls.Any(call => call is { F: RegisterHistory.WriteF, Argument: Value.Nil }));
+        KeyLogComparison[] keys = [.. isDeleted[false].Select(calls => new KeyLogComparison(calls))];
         if (keys.Select(key => key.Ambiguity).FirstOrDefault(why => why is not null) is { } ambiguity)
             return NoHelp(seen, ambiguity);
         var flaw = Replay(joint.Entries, keys);
         if (flaw is null && KeyVerdicts.WhyUntested(byKey.SelectMany(key => key.Calls), RegisterHistory.ShowsState) is { } untested)
             return NoHelp(seen, untested);
-        return flaw is null ? Explained(seen, joint, keys)
+        return flaw is null ? Explained(seen, joint, keys, isDeleted.Contains(true))
             : joint.Gap is { } gap ? NoHelp(seen, gap)
             : keys.All(key => key.Entries == 0) ? NoHelp(seen, $"none of its {joint.Entries.Count:N0} entries has a key that clients used")
             : Contradiction(seen, "what clients saw", flaw);
@@ -77,12 +80,13 @@ public sealed record LogHint(Verdict Seen, Verdict Log)
         return keys.Select(key => key.End()).FirstOrDefault(flaw => flaw is not null);
     }
 
-    private static LogHint Explained(Verdict seen, JointLog log, KeyLogComparison[] keys)
+    private static LogHint Explained(Verdict seen, JointLog log, KeyLogComparison[] keys, bool hasDeletes)
     {
-        var isComplete = keys.All(key => key.IsComplete);
+        var isComplete = !hasDeletes && keys.All(key => key.IsComplete);
         if (seen.Validity == Validity.Invalid && isComplete)
             return Contradiction(seen, "the check of the history", new LogContradiction("the order of the log explains all results, but the check found no such order, so one of them has a bug"));
-        var answers = isComplete ? "all answers" : "all answers that tell what was found";
+        var answers = (keys.All(key => key.IsComplete) ? "all answers" : "all answers that tell what was found")
+            + (hasDeletes ? ", not counting deleted keys" : "");
         var explained = new Verdict(Name, Validity.Valid, $"the order of {log.Entries.Count:N0} committed entries explains {answers}{Resolved(keys)}");
         return new LogHint(seen.Validity == Validity.Unknown && isComplete ? Decided(seen, keys) : seen, explained);
     }
