@@ -28,8 +28,9 @@ public sealed class SharedHistoriesTests
     [TestCase("synthetic")]
     public async Task All_verdicts_are_right(string folder)
     {
-        var histories = Find(folder) ?? throw new IgnoreException($"shared/histories/{folder} is nowhere above this test: nothing was checked");
-        var answer = await Invocation.OfAsync("check", histories, "--expect");
+        var histories = Environment.GetEnvironmentVariable("RAFTTORTURE_HISTORIES")
+            ?? throw new IgnoreException("RAFTTORTURE_HISTORIES is not set, so nothing was checked");
+        var answer = await Invocation.OfAsync("check", Path.Combine(histories, folder), "--expect");
         Assert.That(answer.ExitCode, Is.EqualTo(ExitCode.Valid), answer.Error + answer.Output);
     }
 
@@ -42,16 +43,4 @@ public sealed class SharedHistoriesTests
     }
 
     private static string Corpus([CallerFilePath] string here = "") => Path.GetFullPath(Path.Combine(here, "../../../RaftTorture.Checking.Tests/Corpus"));
-
-    private static string? Find(string folder)
-    {
-        for (var above = new DirectoryInfo(TestContext.CurrentContext.TestDirectory); above is not null; above = above.Parent)
-        {
-            var found = Path.Combine(above.FullName, "shared", "histories", folder);
-            if (Directory.Exists(found))
-                return found;
-        }
-
-        return null;
-    }
 }
