@@ -67,7 +67,7 @@ internal static class ReportEntries
         && (!other.Example.IsExplained || own.Classes.WithImplied().HasFlag(other.Trigger?.Classes ?? TriggerClass.None));
 
     /// <summary>Gives a symptom one name, although each method has its own ids for it.</summary>
-    private static string SymptomOf(Finding finding) => (Triggers.ParseId(finding.Id)?.Symptom ?? OperationTest.WithoutPrefix(finding.Id)) switch
+    private static string SymptomOf(Finding each) => OperationTest.WithoutPrefix(Triggers.ParseId(each.Id)?.Symptom ?? each.Id) switch
     {
         "inversion" or "follower-read" or "early-read" or "first-read" or "deposed-read" or "read-quorum" => StaleRead,
         "aborted-read" => FailedWriteApplied,

@@ -14,7 +14,7 @@ public sealed record ValidationSummary : CampaignSummary
         Ids = new(Ledger, Known, Replays);
         Coverage = new(plan, ended.Where(each => each.Case.Known is null).ToLookup(e => e.Case.Method!.Value, e => e.Result), Ledger)
         {
-            Operations = [.. Cases.Where(each => each.Case.Operation is not null).Select(each => ToItem(each.Case.Operation!, each.Result))],
+            Operations = [.. Cases.Where(each => each.Case.Operation is not null).Select(e => ToItem(e.Case.Operation!, e.Result))],
         };
         Verdict = new(plan, shard, Ledger, Coverage, Ids);
         var findings = FindingGroups.ById(Ledger, journal.Stories).Select(each => each with { Expected = Verdict.WhyExpected(each.Id) });

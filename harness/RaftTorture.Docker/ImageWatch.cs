@@ -24,7 +24,7 @@ internal sealed class ImageWatch(ContainerEngine engine, IReadOnlyList<string> i
             engine = await ContainerEngine.ConnectAsync(cancellation);
             var found = system is { NeedsImages: true } ? await ClusterImages.FindAsync(engine, plan, system, cancellation) : null;
             var ids = new List<string>();
-            foreach (var name in found is null ? [] : found.Compose?.NodeImages ?? new[] { found.Image, found.Other?.Image }.OfType<string>())
+            foreach (var name in found?.Compose?.NodeImages ?? new[] { found?.Image, found?.Other?.Image }.OfType<string>())
                 ids.Add((await new ImageBuilder(engine).FindAsync(name, cancellation))?.Id ?? "");
             return new ImageWatch(engine, ids);
         }

@@ -91,7 +91,7 @@ internal sealed class OperationSteps(Scene scene)
 
     public Move Write() => scene.Send(new Burst(scene.Up, WritesPerBurst) { IsSustained = true }, 2 * SecondNs);
 
-    /// <summary>Writes some entries. If the system has a command for it, each node then takes a snapshot, and more entries follow.</summary>
+    /// <summary>Writes some entries. If the system has a snapshot command, each node then runs it, and more entries follow.</summary>
     public Move WriteAndSnapshot() =>
         scene.Has(FaultKind.Snapshot) ? new Move.Call([Write(), new Fault.TakeSnapshot(scene.Up), Write()]) : Write();
 

@@ -51,7 +51,8 @@ internal sealed class NetnsNetwork(IKernel kernel, IReadOnlyList<string> nodes) 
     private readonly Dictionary<int, IPAddress> _changedAddresses = [];
     private bool _isWhole;
 
-    public IPAddress AddressOf(int index) => _changedAddresses.GetValueOrDefault(index) ?? IPAddress.Parse($"{Subnet}.{FirstAddress + index}");
+    public IPAddress AddressOf(int index) =>
+        _changedAddresses.GetValueOrDefault(index) ?? IPAddress.Parse($"{Subnet}.{FirstAddress + index}");
 
     public string NamespaceOf(string node) => _namespaces[node].Path;
 

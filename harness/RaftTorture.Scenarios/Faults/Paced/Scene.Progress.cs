@@ -151,8 +151,8 @@ internal sealed partial class Scene
     private ImmutableArray<string> HealthyMajority()
     {
         // A node with damaged files may stay down although its fault has ended.
-        if (Has(FaultKind.Corruption) || View.InForce.Any(fault => fault is not (Fault.Kill or Fault.Shutdown or Fault.CutPower or Fault.Pause
-            or Fault.Partition { Mode: not CutMode.Requests })))
+        if (Has(FaultKind.Corruption) || View.InForce.Any(fault => fault is not (Fault.Kill or Fault.Shutdown or Fault.CutPower
+            or Fault.Pause or Fault.Partition { Mode: not CutMode.Requests })))
         {
             return [];
         }
