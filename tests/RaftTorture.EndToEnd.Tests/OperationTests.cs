@@ -31,6 +31,18 @@ public class OperationTests : SweepFixture
         return AssertAsync(system, "graceful-restart", "linearizable");
     }
 
+    [Test]
+    public async Task A_node_gets_a_stop_signal_that_the_harness_ignores()
+    {
+        var system = With(TinyRaft(), "operations: {stop-signal: SIGINT}\nfail-on: [slow-shutdown]");
+        using var run = TortureRun.StartUnder(
+            ["env", "--ignore-signal=INT"], "--system", system, "--step", "shutdown n1", "--node-count", "3", "--rate", "30");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(ExitCode.Valid), output + error);
+    }
+
     [TestCase("os._exit(1)", "processes")]
     [TestCase("time.sleep(999)", "symptom no-restart-hangs")]
     public Task A_node_must_start_again_after_its_shutdown(string failure, string expected)
@@ -69,7 +81,7 @@ public class OperationTests : SweepFixture
     }
 
     [TestCase(Reject, "")]
-    [TestCase("following = max(20, following - 5); self.changed.wait(0.02)", "warning empty-disk")]
+    [TestCase("following = max(1, len(self.disk.log) // 4, following - 5); self.changed.wait(0.02)", "warning empty-disk")]
     public Task Without_an_applied_index_a_commit_shows_that_a_node_has_caught_up(string onReject, string expected) =>
         AssertAsync(Edit(TinyRaft((Reject, onReject)), ", applied: /applied", ""), "empty-disk", expected);
 

@@ -37,6 +37,10 @@ internal static class Signals
         /// <summary>Whether it asks a process to shut down.</summary>
         public bool IsGraceful => signal is not (Signal.Kill or Signal.Stop or Signal.Continue);
 
+        /// <summary>Whether this process ignores it, as a shell's background job does SIGINT. Children inherit that.</summary>
+        public bool IsIgnored => File.ReadLines("/proc/self/status").Select(line => line.Split('\t'))
+            .Any(words => words is ["SigIgn:", var mask] && ((Convert.ToUInt64(mask, 16) >> (signal.Number - 1)) & 1) == 1);
+
         /// <summary>Sends the signal. Does nothing if the process is gone; the probe that follows will notice.</summary>
         /// <exception cref="PlatformNotSupportedException">Windows supports no signal but Kill.</exception>
         public void SendTo(int pid)

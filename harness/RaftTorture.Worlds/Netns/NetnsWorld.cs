@@ -71,6 +71,7 @@ internal sealed class NetnsWorld : IWorld
             HasOwnDisks = Has(FaultKind.Power) || Has(FaultKind.Disk) || PlannedStrikes.NeedsDisks(plan),
             DiskSizeMib = factory.DiskSizeMib,
             CountsMemory = Has(FaultKind.Memory),
+            IgnoredStopSignal = Signals.Parse(factory.Checks(plan).Operations.StopSignal) is { IsIgnored: true } stop ? stop : null,
             Faketime = abilities.Faketime,
             OtherProgram = otherBinary is null ? null : NodeBinary.ProgramOf(otherBinary),
             Watched = SeccompLaunch.Of(plan, system.PeerPort),
@@ -107,6 +108,7 @@ internal sealed class NetnsWorld : IWorld
         var here = SystemCalls.RealPathOf(DataOf(node.Node)) ?? DataOf(node.Node);
         var data = new DataPaths(here, _images is null ? here : _images.DataPathOf(node.Node));
         string[] command = ["setsid", .. copy, .. _network.Wrap(node.Node, data, ["nsenter", $"--net={place}", "--", .. program])];
+        command = _options.IgnoredStopSignal is { } stop ? ["env", $"--default-signal={stop.Number}", .. command] : command;
         command = _options.Watched?.Command(command) ?? command;
         var started = _images is null
             ? await _launcher.StartAsync(node.Node, command, launch.Environment, launch.Directory)
@@ -272,6 +274,9 @@ internal sealed record NetnsOptions
     public bool HasOwnDisks { get; init; }
 
     public int DiskSizeMib { get; init; } = Systems.SystemFactory.DefaultDiskSizeMib;
+
+    /// <summary>The nodes' stop signal if the harness ignores it, because they must not inherit that; otherwise null.</summary>
+    public Signal? IgnoredStopSignal { get; init; }
 
     /// <summary>The images in which nodes run; null if they run in this machine's files.</summary>
     public ExportedContainers? Containers { get; init; }
