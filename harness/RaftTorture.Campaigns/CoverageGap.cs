@@ -48,7 +48,9 @@ public sealed record CoverageGap(string Title, string Gain, IReadOnlyList<string
             .. missing.Where(each => each.AlsoEnables is not null || byPrerequisite.Contains(each))
                 .Select(each => Advice(each.Advice, [.. byPrerequisite[each]], each.AlsoEnables)),
             .. coverage.Operations.Where(item => item.Validity == Validity.Unknown && !(item.LackedTime && validation.Verdict.HasStopped))
-                .GroupBy(item => item.Why, item => new Item(item.Name, item.Why, ("operation", null), _ => false, item.LackedTime))
+                .GroupBy(
+                    item => item.LackedTime ? "the time was up: increase --budget" : item.Why,
+                    item => new Item(item.Name, item.Why, ("operation", null), _ => false, item.LackedTime))
                 .Select(same => Because(same) with { IsOfOperations = true }),
             .. ForLackOfTime(validation, [.. byPrerequisite[null].Where(item => item.LackedTime)])
                 .Select(gap => gap with { NeedsTime = true }),

@@ -52,7 +52,7 @@ internal sealed class ValidationVerdict(CampaignPlan plan, Shard shard, Validati
     public IEnumerable<string> Undecided()
     {
         var reasons = GapMethods.Where(method => !IsExpectedGap(method) && !IsDecided(method, IsExcused)).Select(WhyUndecided);
-        var hasTested = ValidationLedger.MainMethods.Any(method => ledger[method].HasDecidedSubject);
+        var hasTested = ValidationLedger.MainMethods.Append(Method.Operations).Any(method => ledger[method].HasDecidedSubject);
         return hasTested ? reasons : reasons.DefaultIfEmpty("nothing was tested");
     }
 

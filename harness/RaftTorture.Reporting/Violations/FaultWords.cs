@@ -16,7 +16,7 @@ internal static class FaultWords
         return fault.Kind switch
         {
             _ when !fault.IsConfirmed => $"a {fault.Kind.Word()} fault was tried but not confirmed ({details})",
-            FaultKind.Kill when fault.F == Fault.Shutdown.Name => $"{who} {were} shut down gracefully",
+            FaultKind.Kill when fault.F == Fault.Shutdown.Name => $"{who} {were} told to shut down",
             FaultKind.Kill when fault.F == Fault.Wipe.Name => $"{who} {were} killed, and its disk was emptied",
             FaultKind.Kill when fault.F == Fault.ChangeAddress.Name => $"{who} {were} killed, and lost its address",
             FaultKind.Restart when fault.F is "upgrade" or "downgrade" => $"{who} {were} being {fault.F}d",

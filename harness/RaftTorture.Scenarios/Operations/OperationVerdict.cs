@@ -51,8 +51,13 @@ internal static class OperationVerdict
     public static IReadOnlyList<Verdict> Excuse(Plan plan, IReadOnlyList<Verdict> parts, IReadOnlyList<Receipt> receipts, NodeChecks checks)
     {
         var (test, script) = (OperationTest.Find(plan.Operation), parts.FirstOrDefault(part => part.Checker == Name));
-        if (test == OperationTest.SingleNode && script is not null && receipts.Count == 0)
-            return [script with { Summary = DoesNotRunAlone(script.Summary) }];
+        if (test == OperationTest.SingleNode && receipts.Count == 0)
+        {
+            // With --stop-at-violation, a node that crashes when it is alone ends the run before the script has a result.
+            if ((script ?? parts.FirstOrDefault(part => part.NodeFailures is not null)) is { } reason)
+                return [new(Name, Validity.Unknown, DoesNotRunAlone(reason.Summary))];
+        }
+
         if (test is not { OnlyWarns: true } || receipts.All(receipt => receipt.Kind != FaultKind.Kill))
             return parts;
 

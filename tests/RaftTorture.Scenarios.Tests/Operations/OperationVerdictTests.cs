@@ -41,7 +41,7 @@ public class OperationVerdictTests
     [TestCase("empty-disk", Validity.Invalid)]
     public void A_crash_before_the_first_fault_is_excused_only_for_a_node_that_is_alone(string operation, Validity validity)
     {
-        Verdict[] parts = [Consistent, CrashOf("n1"), Passed with { Validity = Validity.Unknown }];
+        Verdict[] parts = [Consistent, CrashOf("n1")];
 
         var kept = OperationVerdict.Excuse(new() { Seed = 1, Operation = operation }, parts, receipts: [], new());
 
