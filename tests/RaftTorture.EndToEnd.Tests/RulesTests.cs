@@ -279,7 +279,7 @@ public class RulesTests : SweepFixture
         var (exitCode, output, error) = await run.EndAsync(TimeSpan.FromMinutes(10));
 
         Assert.That(exitCode, Is.EqualTo(2), output + error);
-        Assert.That(output, Does.Contain("no write succeeded").And.Contain("21 not tested"));
+        Assert.That(output, Does.Contain("no write succeeded").And.Contain("22 not tested"));
         Assert.That(File.ReadAllLines(Path.Combine(run.RunDirectory, "raft-torture.log")), Has.Length.EqualTo(3));
     }
 
