@@ -68,21 +68,23 @@ public sealed class InterpreterTests
     {
         using var stop = new CancellationTokenSource();
         var cluster = new MemoryCluster { Before = async (_, _, _) => await stop.CancelAsync() };
-        var history = await PlayAsync(cluster, stop.Token, new Always<Operation>(_ => Read("a")));
+        var plan = Plan with { OperationTimeoutMs = 30_000 }; // A client timeout would look like an abandoned operation.
+        var history = await PlayAsync(plan, cluster, stop.Token, new Always<Operation>(_ => Read("a")));
 
         Assert.That(history.Count(e => e.Type == EventType.Invoke), Is.InRange(1, 3));
         Assert.That(history.Count(e => e.Type == EventType.Ok), Is.EqualTo(history.Length / 2));
     }
 
     private Task<HistoryEvent[]> PlayAsync(MemoryCluster cluster, params IGenerator<Operation>[] generators) =>
-        PlayAsync(cluster, CancellationToken.None, generators);
+        PlayAsync(Plan, cluster, CancellationToken.None, generators);
 
-    private async Task<HistoryEvent[]> PlayAsync(MemoryCluster cluster, CancellationToken stop, params IGenerator<Operation>[] generators)
+    private async Task<HistoryEvent[]> PlayAsync(
+        Plan plan, MemoryCluster cluster, CancellationToken stop, params IGenerator<Operation>[] generators)
     {
         await cluster.StartAsync(stop);
         var clock = new RunClock();
         await using var recorder = new HistoryRecorder(Path.Combine(_store.Root, "history.jsonl"), clock);
-        await using (var interpreter = new Interpreter(Plan, cluster, recorder, clock, _ => { }))
+        await using (var interpreter = new Interpreter(plan, cluster, recorder, clock, _ => { }))
         {
             foreach (var generator in generators)
                 await interpreter.PlayAsync(generator, stop);
