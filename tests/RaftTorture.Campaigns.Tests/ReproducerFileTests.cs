@@ -67,6 +67,17 @@ public class ReproducerFileTests : ValidationFixture
             $"{file}, line {line}: "));
     }
 
+    [TestCase("my.yaml", 1)]
+    [TestCase("other.yaml", 0)]
+    public void A_finding_of_fuzz_is_found_in_the_folder_that_its_target_file_names(string system, int count)
+    {
+        var run = Folder.CreateSubdirectory("own-name-fuzz/1").FullName;
+        var line = JsonSerializer.Serialize(new { world = "lockstep", system, signature = "wrong-data", seed = 1 });
+        File.WriteAllLines(Path.Combine(run, "replays.jsonl"), [line]);
+
+        Assert.That(StandaloneFindings.Read(Folder.FullName, Campaign, Assert.Fail), Has.Count.EqualTo(count));
+    }
+
     [Test]
     public void Saving_never_replaces_a_file_of_the_user()
     {

@@ -39,14 +39,17 @@ public static class StandaloneFindings
     /// <param name="warn">Receives a line for each file that cannot be read, which is then ignored.</param>
     public static IReadOnlyList<KnownFinding> Read(string store, CampaignPlan retest, Action<string> warn)
     {
+        // A target file's 'name' replaces its file name in the name of the folder, so the records must say whose they are.
         var findings =
             from method in (Method[])[Method.Rules, Method.Fuzz]
-            let folder = new DirectoryInfo(Path.Combine(store, Plan.UsualName(retest.Systems[0], method.Word())))
-            where folder.Exists
-            from run in folder.EnumerateDirectories()
+            where Directory.Exists(store)
+            let usual = Plan.UsualName(retest.Systems[0], method.Word())
+            from folder in new DirectoryInfo(store).EnumerateDirectories($"*-{method.Word()}")
+            from run in folder.EnumerateDirectories("*", new EnumerationOptions { IgnoreInaccessible = true })
             where run.LinkTarget is null
             orderby run.Name descending
             from finding in ReadFile(Path.Combine(run.FullName, FileName), warn)
+            where folder.Name == usual || Path.GetFileName(finding.System) == Path.GetFileName(retest.Systems[0])
             select finding with { World = retest.Worlds[0], System = retest.Systems[0] };
         return [.. findings.DistinctBy(finding => finding.Signature)];
     }
