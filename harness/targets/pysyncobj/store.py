@@ -88,7 +88,7 @@ def main():
     for name in ("--address", "--listen", "--others", "--data"):
         options.add_argument(name, required=True)
     options = options.parse_args()
-    Handler.store = Store(options.address, options.others.split(","), options.data)
+    Handler.store = Store(options.address, options.others.split(",") if options.others else [], options.data)
     host, port = options.listen.split(":")
     http.server.ThreadingHTTPServer((host, int(port)), Handler).serve_forever()
 
