@@ -145,7 +145,7 @@ internal sealed class FuzzSearch(
         ? entry with
         {
             Outcome = new TrialOutcome.Inconclusive(
-                $"{failure.Failure.Episodes[^1]} failed, and the time was up before replays could show whether that is {other}"),
+                $"{failure.Failure.Episodes[^1]}: it failed, and the time was up before replays could show whether that is {other}"),
             Trial = failure.First.Trial,
         }
         : entry with { Outcome = new TrialOutcome.Failed(Triage.IdOf(failure), failure.First.Observed.Harm) };
