@@ -30,9 +30,19 @@ public static class CampaignJson
             [.. outcome.Findings.Select(finding => EntryOf(finding, isValidation: validation is not null))],
             validation is null ? null : [.. ValidationText.Tested(validation.Coverage).Select(e => $"{e.Method.Word()}: {e.Text}")],
             validation?.Gaps.Select(gap => new GapEntry(gap.Title, gap.Gain, gap.Names)).ToArray(),
-            retests is [] ? null : retests);
+            retests is [] ? null : retests,
+            validation is { IsRetest: false } ? TotalsOf(validation) : null);
         return JsonSerializer.Serialize(document, Options) + "\n";
     }
+
+    /// <summary>A rule whose scenario failed because of another bug counts as neither passed nor violated.</summary>
+    private static Totals TotalsOf(ValidationSummary validation) => new(
+        validation.Coverage.Rules.Count(rule => rule.HasPassed),
+        validation.Findings.Select(finding => finding.Example.BrokenRule).OfType<string>().Distinct().Count(),
+        validation.Coverage.Classes.All,
+        validation.Coverage.Classes.Covered,
+        validation.Coverage.Operations.Count(operation => operation.Validity != Validity.Unknown),
+        [.. validation.Ledger.Warnings.Select(warning => warning.Check).Distinct()]);
 
     private static MistakeEntry EntryOf(Finding finding, bool isValidation) => new(
         finding.Case.World,
@@ -57,7 +67,10 @@ public static class CampaignJson
 
     private sealed record Document(
         string Name, Validity Validity, string Summary, string[] Reservations, SystemEntry[] Systems, MistakeEntry[] Mistakes,
-        string[]? Tested, GapEntry[]? Untested, RetestEntry[]? Retested);
+        string[]? Tested, GapEntry[]? Untested, RetestEntry[]? Retested, Totals? Totals);
+
+    private sealed record Totals(
+        int RulesPassed, int RulesViolated, int FaultClasses, int FaultClassesCovered, int OperationsTested, string[] Warnings);
 
     private sealed record RetestEntry(string Id, RetestStatus Status, string Evidence);
 
