@@ -2,11 +2,12 @@ using System.Collections.Immutable;
 
 namespace RaftTorture.Systems;
 
-/// <summary>The target files, plans, campaigns and schemas that come with the tool, in the folder <c>share</c> beside it.</summary>
+/// <summary>The target files, plans, campaigns, reproducers and schemas that come with the tool, in its folder <c>share</c>.</summary>
 internal static class ShippedFiles
 {
     public const string Plans = "plans";
     public const string Campaigns = "campaigns";
+    public const string Reproducers = "reproducers";
 
     private const string Targets = "targets";
 

@@ -16,6 +16,13 @@ public class RetestIdTests
     public void An_ambiguous_prefix_is_refused_with_the_ids_that_it_matches() => Assert.That(
         () => Find("crash"), Throws.TypeOf<PlanException>().With.Message.EndsWith("from crash-panic-in-apply, crash-panic-in-install"));
 
-    private static string Find(string typed) =>
-        RetestCommand.Find(typed, [.. Ids.Select(id => new KnownFinding("netns", "my.yaml", id, 1))]).Signature;
+    [TestCase("crash-panic-in-a", "crash-panic-in-apply")]
+    [TestCase("durable", "durable-vote")]
+    public void A_shipped_reproducer_counts_only_if_no_finding_of_the_user_matches(string typed, string id) =>
+        Assert.That(Find(typed, "crash-panic-in-append", "durable-vote"), Is.EqualTo(id));
+
+    private static string Find(string typed, params string[] shipped) =>
+        RetestCommand.Find(typed, [.. Ids.Select(Known)], shipped.Select(Known)).Signature;
+
+    private static KnownFinding Known(string id) => new("netns", "my.yaml", id, 1);
 }

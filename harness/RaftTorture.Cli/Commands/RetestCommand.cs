@@ -20,7 +20,7 @@ public sealed class RetestCommand
         HelpName = "ID",
         Arity = ArgumentArity.ZeroOrMore,
         Description = "The findings to replay, by id or by a unique prefix. They may be fixed or expected, or come from `rules` or `fuzz`. "
-            + "Default: all open findings of validations, and all saved reproducers.",
+            + "A shipped system also has those of its known bugs. Default: all open findings of validations, and all saved reproducers.",
     };
 
     private readonly Option<bool> _saves = new("--save")
@@ -71,22 +71,26 @@ public sealed class RetestCommand
     }
 
     /// <summary>Returns the finding with this id, or else the only one whose id begins with it.</summary>
+    /// <param name="shipped">They count only if none of the user's own findings matches, so that a prefix keeps its meaning.</param>
     /// <exception cref="PlanException">There is no such finding, or there are several.</exception>
-    internal static KnownFinding Find(string id, List<KnownFinding> all)
+    internal static KnownFinding Find(string id, List<KnownFinding> own, IEnumerable<KnownFinding> shipped)
     {
-        var matches = all.FindAll(each => id != "" && each.Signature.StartsWith(id, StringComparison.Ordinal));
+        var all = own.Exists(Matches) ? own : [.. own.UnionBy(shipped, finding => finding.Signature)];
+        var matches = all.FindAll(Matches);
         return matches.Find(each => each.Signature == id || matches.Count == 1) ?? throw new PlanException(
             matches is not [] ? $"several findings begin with '{id}': {Choices(matches)}"
             : all is [] ? $"there is no finding '{id}': this store has no finding of the system, and no reproducer is saved"
             : NearestName.Of(id, all.ConvertAll(each => each.Signature)) is { } near ? $"there is no finding '{id}': did you mean {near}?"
             : $"there is no finding '{id}': {Choices(all)}");
 
+        bool Matches(KnownFinding each) => id != "" && each.Signature.StartsWith(id, StringComparison.Ordinal);
+
         static string Choices(List<KnownFinding> findings) => $"choose from {string.Join(", ", findings.Select(each => each.Signature))}";
     }
 
     private static void Save(IEnumerable<KnownFinding> findings, string folder, bool areNamed, TextWriter output)
     {
-        foreach (var finding in findings.Where(each => !each.IsSaved))
+        foreach (var finding in findings)
         {
             var line = finding.Method == Method.Run && !areNamed
                 ? $"{finding.Signature} is not saved, because it needs slow real-time tests. To save it, give its id."
@@ -120,9 +124,10 @@ public sealed class RetestCommand
         // If an id was fixed and has been found again, the test that found it again is the one to replay.
         var open = saved.Concat(history.Where(each => each.IsOpen).Select(each => each.Finding));
         var candidates = open.Concat(standalone).UnionBy(all, finding => finding.Signature).ToList();
-        var named = ids.Select(id => Find(id, candidates)).Distinct().ToList();
+        var shipped = ReproducerFiles.ReadShipped(plan);
+        var named = ids.Select(id => Find(id, candidates, shipped)).Distinct().ToList();
         if (saves)
-            Save(ids is [] ? all : named, folder, areNamed: ids is not [], output);
+            Save((ids is [] ? all : named).Except(saved), folder, areNamed: ids is not [], output);
         var chosen = ids is not [] ? named
             : all.FindAll(finding => finding.IsSaved || (saves && finding.Method != Method.Run) || history.Contains((finding, true)));
         if (chosen.Count > 0)
@@ -135,6 +140,8 @@ public sealed class RetestCommand
                 + "Run `raft-torture validate` first."));
         if (string.Join(", ", standalone.Select(finding => finding.Signature)) is not "" and var others)
             output.WriteLine(VisibleText.Of($"To retest a finding of `rules` or `fuzz`, give its id: {others}"));
+        if (shipped is not [])
+            output.WriteLine($"To reproduce a known bug, give its id: {string.Join(", ", shipped.Select(finding => finding.Signature))}");
         return hasValidated ? ExitCode.Valid : ExitCode.Unknown;
 
         void Warn(string line) => Failure.Say(line, parsed.InvocationConfiguration.Error);

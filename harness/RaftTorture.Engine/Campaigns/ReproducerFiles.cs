@@ -1,6 +1,7 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Systems;
 
 namespace RaftTorture.Engine.Campaigns;
 
@@ -39,6 +40,10 @@ public static class ReproducerFiles
         static bool IsReproducer(string file) =>
             Path.GetExtension(file).ToLowerInvariant() is ".yaml" or ".yml" && !Path.GetFileName(file).StartsWith('.');
     }
+
+    /// <summary>Reads the reproducers that come with the tool for a shipped system, or for a copy of it with the same name.</summary>
+    public static IReadOnlyList<KnownFinding> ReadShipped(CampaignPlan plan) =>
+        Read(ShippedFiles.PathOf(ShippedFiles.Reproducers, Path.GetFileNameWithoutExtension(SystemName.Parse(plan.Systems[0]).Name)), plan);
 
     /// <summary>Writes the file of a finding.</summary>
     /// <returns>Its path; null if a file of that name exists, and was kept.</returns>
