@@ -4,4 +4,3 @@ trigger: [disk-error]
 rule: durable-vote
 trial: 1
 seed: 1
-reproduced: 1 of 1
