@@ -20,7 +20,7 @@ public sealed class RetestCommand
         HelpName = "ID",
         Arity = ArgumentArity.ZeroOrMore,
         Description = "The findings to replay, by id or by a unique prefix. They may be fixed or expected, or come from `rules` or `fuzz`. "
-            + "A shipped system also has those of its known bugs. Default: all open findings of validations, and all saved reproducers.",
+            + "You can also name a known bug of a shipped system. Default: all open findings of validations, and all saved reproducers.",
     };
 
     private readonly Option<bool> _saves = new("--save")
@@ -71,7 +71,7 @@ public sealed class RetestCommand
     }
 
     /// <summary>Returns the finding with this id, or else the only one whose id begins with it.</summary>
-    /// <param name="shipped">They count only if none of the user's own findings matches, so that a prefix keeps its meaning.</param>
+    /// <param name="shipped">The shipped reproducers. They are a fallback, so that they never make a prefix ambiguous.</param>
     /// <exception cref="PlanException">There is no such finding, or there are several.</exception>
     internal static KnownFinding Find(string id, List<KnownFinding> own, IEnumerable<KnownFinding> shipped)
     {
