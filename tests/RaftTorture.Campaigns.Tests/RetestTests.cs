@@ -184,6 +184,16 @@ public class RetestTests : ValidationFixture
         Assert.That((Played[1].Replays.Single(), outcome.Validity), Is.EqualTo((saved, Validity.Invalid)));
     }
 
+    [Test]
+    public async Task Without_a_validation_a_retest_counts_as_a_campaign_only_if_it_passed([Values] bool hasPassed)
+    {
+        var known = ReproducerYaml.Parse("id: majority\nrule: majority", "majority.yaml", Campaign);
+
+        await RunAsync(Retest.Create(Campaign, [known], areNamed: true), each => hasPassed ? null : Replayed(each, new("majority", 0)));
+
+        Assert.That(TrendFile.HasCampaignOf(Trend, Campaign), Is.EqualTo(hasPassed));
+    }
+
     private static CaseResult Replayed(CampaignCase each, ReplayResult result, params Occurrence[] occurrences) =>
         new(each.Number, occurrences is [] ? Validity.Unknown : Validity.Invalid)
         {

@@ -45,9 +45,10 @@ public static class TrendFile
     public static IReadOnlyList<(KnownFinding Finding, bool IsOpen)> FindingsOf(string path, string name) =>
         [.. FindingsOf(CampaignsOf(path, name)).Select(each => (each.Finding, each.Life is { Stage: not FindingTrend.Gone }))];
 
-    /// <summary>Whether the file has a campaign of this system in this world.</summary>
+    /// <summary>Whether the file has a campaign of this system in this world. A retest counts only if one of its cases passed.</summary>
     /// <inheritdoc cref="FindingsOf(string, string)" path="/exception"/>
-    public static bool HasCampaignOf(string path, CampaignPlan plan) => CampaignsOf(path, plan.Name).SelectMany(each => each.Systems)
+    public static bool HasCampaignOf(string path, CampaignPlan plan) => CampaignsOf(path, plan.Name)
+        .SelectMany(each => each.Systems.Where(system => each.NextSeed is not null || system.Valid != 0))
         .Any(system => system.Name == SystemCount.NameOf(plan.Worlds[0], plan.Systems[0], isControl: false));
 
     /// <summary>Adds a campaign, unless the file has it already: a finished campaign may be run again.</summary>
