@@ -146,6 +146,15 @@ internal sealed class HiddenDamageTests
     }
 
     [Test]
+    public void A_resent_write_counts_as_tested_only_if_it_gets_a_response([Values] bool isLost)
+    {
+        var cluster = new MemoryCluster(Plain with { LosesResentRequests = isLost }, nodes: 3, seed: 2);
+        var trial = new RuleTrial(Rule.Find("retried-write")!, new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"] }, cluster, Plain.Measure());
+
+        Assert.That(cluster.Run(trial).Validity, Is.EqualTo(isLost ? Validity.Unknown : Validity.Valid));
+    }
+
+    [Test]
     public void Nothing_is_resent_unless_the_target_file_declares_duplicate_detection()
     {
         var cluster = new MemoryCluster(Plain with { DetectsDuplicates = false }, nodes: 3, seed: 2);

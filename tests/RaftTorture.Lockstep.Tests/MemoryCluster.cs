@@ -290,7 +290,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
             _history.Add(_invocations[request] = invocation);
         if (isSlow)
             _slow = (request, _nodes[node].Leads);
-        else
+        else if (!operation.IsResent || !_system.LosesResentRequests)
             Step(() => _nodes[node].Ask(request));
         return request;
     }

@@ -272,6 +272,9 @@ internal sealed record MemorySystem(string Name)
 
     public bool DetectsDuplicates { get; init; } = true;
 
+    /// <summary>Whether a resent request is lost before it reaches the node.</summary>
+    public bool LosesResentRequests { get; init; }
+
     /// <summary>How often a follower forwards a write. A second attempt after a lost reply is a bug.</summary>
     public int ForwardAttempts { get; init; }
 

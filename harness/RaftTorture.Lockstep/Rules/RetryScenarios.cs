@@ -26,9 +26,14 @@ internal static class RetryScenarios
         trial.BeginTest();
         foreach (var write in trial.TakesDecisiveAction ? writes : [])
         {
-            var answer = AnswerOf(Send(c, successor, c.Others(successor), write with { IsResent = true }));
+            var request = Send(c, successor, c.Others(successor), write with { IsResent = true });
+            var answer = AnswerOf(request);
             c.AddToTimeline($"The first client sends its write of {write.Key} again, to {successor}. Response: {answer}.");
-            trial.Observe(successor.Leads, $"the leader {successor} received the write of {write.Key} again (response: {answer})");
+
+            // Without a definite response, the request may never have reached the state machine.
+            trial.Observe(
+                successor.Leads && request.Completion is Completion.Ok or Completion.Fail,
+                $"the leader {successor} received the write of {write.Key} again (response: {answer})");
             c.TryRead(successor, c.Others(successor), write.Key);
         }
 
