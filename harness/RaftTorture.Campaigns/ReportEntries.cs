@@ -42,8 +42,8 @@ internal static class ReportEntries
     /// <summary>Whether one test had both, a rule follows from the other, or experiments have given both the same trigger.</summary>
     private static bool HaveOneCause(Finding finding, Finding other)
     {
-        // A real-time test has dozens of faults, so its failures may well come from different bugs.
-        if (finding.Case.Method != Method.Run && ShareTest(finding, other))
+        // A real-time test has dozens of faults, so its failures may well come from different bugs. But a crash explains its stall.
+        if ((finding.Case.Method != Method.Run || (finding.Harm, other.Harm) is (Harm.Stall, Harm.NodeEnds)) && ShareTest(finding, other))
             return true;
         if (RuleOf(other) is { } rule && (RuleOf(finding) == rule || OriginsOf(RuleOf(finding)).Contains(rule)))
             return true;

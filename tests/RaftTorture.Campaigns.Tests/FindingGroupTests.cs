@@ -62,6 +62,23 @@ public class FindingGroupTests : ValidationFixture
             await EntriesAsync(stall, Unexplained("stale-read", None) with { Directory = "run" }), Is.EqualTo(["stale-read progress"]));
     }
 
+    [TestCase("run", "no-election", "crash-one progress")]
+    [TestCase("another run", "no-election progress", "crash-one")]
+    public async Task A_stall_of_a_real_time_test_is_listed_under_a_crash_in_the_same_test(string crashedIn, params string[] entries)
+    {
+        var crash = Unexplained("crash-one", None) with { Harm = Harm.NodeEnds, Directory = crashedIn };
+        var stall = Unexplained("progress", None) with { Harm = Harm.Stall, Directory = "run" };
+
+        var outcome = await PlayAsync(each => each.Method switch
+        {
+            Method.Fuzz => Found(each, Explained("no-election", None) with { Id = "no-election", Harm = Harm.Stall }),
+            Method.Run => Found(each, crash, stall),
+            _ => null,
+        });
+
+        Assert.That(Entries(outcome), Is.EquivalentTo(entries));
+    }
+
     [TestCase(true, "deposed-read stale-read", "failed-write-applied-after-leader-change aborted-read", "lost-write")]
     [TestCase(false, "deposed-read stale-read", "aborted-read lost-write")]
     public async Task A_failure_of_a_real_time_test_joins_the_entry_with_its_symptom(bool hasFuzzFinding, params string[] entries)

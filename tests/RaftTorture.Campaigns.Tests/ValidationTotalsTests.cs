@@ -19,6 +19,16 @@ public class ValidationTotalsTests : ValidationFixture
     }
 
     [Test]
+    public async Task A_rule_that_passed_one_test_and_failed_another_counts_only_as_violated()
+    {
+        var details = new MethodResult { Items = [Held], Occurrences = [Broken(Held.Name, "seen")] };
+
+        var totals = await TotalsAsync(e => e.Method == Method.Rules ? new(e.Number, Validity.Invalid) { Details = details } : null);
+
+        Assert.That(totals[..2], Is.EqualTo(["0", "1"]));
+    }
+
+    [Test]
     public async Task Operations_count_only_if_they_had_a_result()
     {
         Campaign = Campaign with { Methods = [.. Campaign.Methods!, Method.Operations] };

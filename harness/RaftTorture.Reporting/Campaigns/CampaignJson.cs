@@ -37,7 +37,7 @@ public static class CampaignJson
 
     /// <summary>A rule whose scenario failed because of another bug counts as neither passed nor violated.</summary>
     private static Totals TotalsOf(ValidationSummary validation) => new(
-        validation.Coverage.Rules.Count(rule => rule.HasPassed),
+        validation.Coverage.Rules.Count(rule => rule.HasPassed && validation.Findings.All(each => each.Example.BrokenRule != rule.Name)),
         validation.Findings.Select(finding => finding.Example.BrokenRule).OfType<string>().Distinct().Count(),
         validation.Coverage.Classes.All,
         validation.Coverage.Classes.Covered,
