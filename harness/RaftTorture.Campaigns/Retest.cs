@@ -104,6 +104,8 @@ public static class Retest
         }
 
         var passed = replays.Passed == 0 ? "No replay was conclusive" : $"Only {replays.Passed} of the {needed} required replays passed";
-        return new(known, RetestStatus.NotTriggered, $"{passed}, because {(replays.WhyNotTriggered ?? "the time was up").TrimEnd('.')}.");
+        var why = (replays.WhyNotTriggered ?? "the time was up").TrimEnd('.');
+        var subject = why.StartsWith("needs ", StringComparison.Ordinal) ? "the test " : "";
+        return new(known, RetestStatus.NotTriggered, $"{passed}, because {subject}{why}.");
     }
 }

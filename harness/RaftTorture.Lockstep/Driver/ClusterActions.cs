@@ -53,7 +53,7 @@ internal static class ClusterActions
                 c.AssumeLeader(FindLeader(c, write.Node));
             for (var tick = 0; tick < c.Profile.Ticks(2 * LongestTimeout) && (tick == 0 || !HaveCaughtUp()); tick++)
             {
-                deadline.Tick(c.All, () => "no node remained the leader");
+                deadline.Tick(c.All, () => Straggler() ?? "no node remained the leader");
                 c.Deliver(c.All);
             }
 
