@@ -1,5 +1,5 @@
 id: failed-write-applied-after-membership-change-and-stalled-fsync
-title: "Write applied although it was reported as failed (it needs a membership change and a stalled fsync; shrinking is not finished)"
+title: "Write applied although it was reported as failed (seen with a membership change and a stalled fsync)"
 episodes:
 - "members/grow: hang at disk 1"
 steps:
