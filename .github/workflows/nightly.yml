@@ -1,5 +1,5 @@
 # Every night: all tests at their full size, validations of sound Rafts, simulated seeds in four shards, real clusters by workload,
-# and the Rafts of others.
+# the Rafts of others, and their known bugs.
 # The evidence is kept, and the trend goes on from the night before.
 name: nightly
 on:
@@ -75,6 +75,41 @@ jobs:
         with:
           arguments: campaign nightly-rafts
           artifact: rafts
+
+  # Known bugs must still reproduce. A stable Debian release keeps its versions, so an upstream fix does not fail this job.
+  known-bugs:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container:
+      image: debian:13
+      # Power cuts need loop devices, which appear only in the host's /dev.
+      options: --init --privileged --volume /dev:/dev
+    steps:
+      - run: |
+          apt-get update
+          apt-get install -y --no-install-recommends git ca-certificates curl libicu76 iproute2 nftables e2fsprogs procps python3 \
+            etcd-server nats-server go-dqlite openvswitch-common python3-pysyncobj golang-go golang-github-hashicorp-raft-boltdb-dev
+      - uses: actions/checkout@v6
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - run: |
+          dotnet pack harness/RaftTorture.Cli -o packages
+          dotnet tool install --tool-path /usr/local/bin --add-source packages RaftTorture
+      - run: |
+          mkdir /tmp/known-bugs && cd /tmp/known-bugs
+          raft-torture target new hashicorp-raft/hashicorp-raft.yaml --from hashicorp-raft
+          (cd hashicorp-raft && GO111MODULE=off GOPATH=/usr/share/gocode go build -o bin/store .)
+          raft-torture target new dotnext/dotnext.yaml --from dotnext
+          dotnet build dotnext
+          "$GITHUB_WORKSPACE/tests/scorecard/retest" etcd nats dqlite ovsdb pysyncobj hashicorp-raft dotnext
+      - if: ${{ failure() }}
+        uses: actions/upload-artifact@v6
+        with:
+          name: known-bugs
+          path: |
+            /tmp/known-bugs/store/**/*.html
+            /tmp/known-bugs/store/**/results.json
 
   verdict:
     needs: simulated

@@ -1,17 +1,14 @@
-using System.Diagnostics;
 using RaftTorture.TestKit;
 
 namespace RaftTorture.Architecture.Tests;
 
 /// <summary><c>.ci/lint</c> in a checkout of its own: each linter fails on a bad new file, and old files are left alone.</summary>
 [Platform("Linux")]
-public sealed class LintTests
+public sealed class LintTests : ScriptFixture
 {
     private const string Untyped = "def double(x):\n    return 2 * x\n";
 
     private static readonly string LongText = new('x', 140);
-
-    private DirectoryInfo _checkout = null!;
 
     private static TestCaseData[] BadFiles =>
     [
@@ -31,13 +28,9 @@ public sealed class LintTests
     [SetUp]
     public void CreateCheckout()
     {
-        _checkout = Directory.CreateTempSubdirectory("raft-torture-lint-");
         Run("git", "init", "--quiet");
         Write("good.sh", "#!/bin/sh\necho good\n");
     }
-
-    [TearDown]
-    public void DeleteCheckout() => _checkout.Delete(recursive: true);
 
     [TestCaseSource(nameof(BadFiles))]
     public void A_bad_new_file_fails(string name, string content, string complaint)
@@ -60,20 +53,4 @@ public sealed class LintTests
     }
 
     private (int ExitCode, string Output) Lint() => Run("bash", Path.Combine(Repository.Root.FullName, ".ci/lint"));
-
-    private void Write(string name, string content)
-    {
-        var path = Path.Combine(_checkout.FullName, name);
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        File.WriteAllText(path, content);
-    }
-
-    private (int ExitCode, string Output) Run(string program, params string[] arguments)
-    {
-        var start = new ProcessStartInfo(program, arguments) { WorkingDirectory = _checkout.FullName, RedirectStandardOutput = true };
-        using var process = Process.Start(start)!;
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        return (process.ExitCode, output);
-    }
 }

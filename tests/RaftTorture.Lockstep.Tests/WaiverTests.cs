@@ -118,8 +118,9 @@ internal sealed class WaiverTests
         var path = PathOf("docs/guide/fuzz.md");
         var page = File.ReadAllText(path).ReplaceLineEndings("\n");
         var start = page.IndexOf(header, StringComparison.Ordinal) + header.Length;
-        var rows = Waivers.All.Select(waiver =>
-            $"| `{waiver.Check.Id}` | {waiver.Question ?? waiver.Check.Question} | {waiver.Reason} | {(waiver.Abandons ? "yes" : "")} |\n");
+        var checks = Waivers.All.Select(waiver => $"`{waiver.Check.Id}` | {waiver.Question ?? waiver.Check.Question}").ToArray();
+        var rows = Waivers.All.Select((waiver, i) =>
+            $"| {(i > 0 && checks[i] == checks[i - 1] ? "|" : checks[i])} | {waiver.Reason} | {(waiver.Abandons ? "yes" : "")} |\n");
         var generated = page[..start] + string.Concat(rows) + page[page.IndexOf("\n## ", start, StringComparison.Ordinal)..];
         if (Environment.GetEnvironmentVariable("RAFTTORTURE_UPDATE_DOCS") == "1")
             File.WriteAllText(path, page = generated);

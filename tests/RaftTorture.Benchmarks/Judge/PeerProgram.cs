@@ -7,7 +7,7 @@ using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Benchmarks.Judge;
 
-/// <summary>Runs another checker on the same histories. docs/findings/benchmarks.md describes its arguments and its answer.</summary>
+/// <summary>Runs another checker on the same histories. This project's README describes its arguments and its answer.</summary>
 /// <param name="program">The path of a ready program.</param>
 /// <param name="limitSeconds">What it may take for one history.</param>
 internal sealed class PeerProgram(string program, WorkDirectory work, double limitSeconds)

@@ -1,0 +1,103 @@
+using System.Text.Json;
+using RaftTorture.TestKit;
+
+namespace RaftTorture.Architecture.Tests;
+
+/// <summary>The scripts in <c>tests/scorecard</c>, with a shell script in place of the tool.</summary>
+[Platform("Linux")]
+public sealed class ScorecardTests : ScriptFixture
+{
+    private const string Validates = """
+        echo "$2" >> calls
+        run=store/$2-validate/latest/runs/case-1/1
+        mkdir -p "$run" && cp run.json "$run/results.json" && cp validation.json "$run/../../../results.json"
+        """;
+
+    [OneTimeSetUp]
+    public void NeedPython() => BeyondSdk.SkipUnlessOn("Python 3");
+
+    [SetUp]
+    public void CopyScripts()
+    {
+        foreach (var name in (string[])["tests/scorecard/run", "tests/scorecard/retest", "tests/scorecard/tool.py"])
+            Copy(name);
+        Write("tests/scorecard/causes.json", """
+            {"etcd 1.2": [{"kind": "bug", "ids": ["a", "b"]}, {"kind": "bug", "ids": ["c"]}, {"kind": "by design", "ids": ["d"]}]}
+            """);
+        FakeTool(Validates);
+        FakeResults("v1.2", "valid");
+    }
+
+    [TestCase("etcd Version: 1.2", "invalid", "a b d e", "1.2", "1 bug, 1 by design, 1 unexplained")]
+    [TestCase("v1.2", "invalid", "a c", "1.2", "2 bugs")]
+    [TestCase("v1.3", "invalid", "a d", "1.3", "2 unexplained")]
+    [TestCase("/opt/7.7/etcd, SHA-256 ab", "valid", "", "9.9", "none")]
+    [TestCase("v1.2", "unknown", "", "1.2", "verdict unknown")]
+    public void A_row_counts_each_cause_of_its_version_once(string reported, string validity, string ids, string version, string findings)
+    {
+        FakeResults(reported, validity, ids.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+
+        var (exitCode, table) = Script("run", "etcd=9.9", "--only", "etcd");
+
+        Assert.That((exitCode, table.Split('\n')[2]), Is.EqualTo((0, $"| etcd | {version} | 12 | 30 of 1,000 | 3 | {findings} |")));
+    }
+
+    [TestCase("exit 255", 1)]
+    [TestCase("trap 'exit 2' TERM; sleep 1; kill $PPID; for i in $(seq 100); do sleep 0.1; done", 143)]
+    public void A_second_run_repeats_only_the_unfinished_validation(string interruption, int exitCode)
+    {
+        FakeTool($"if [ $2 = nats ]; then {interruption}; fi\n{Validates}");
+        Assert.That(Script("run", "--only", "etcd", "--only", "nats"), Is.EqualTo((exitCode, "")));
+
+        FakeTool(Validates);
+        Assert.That(Script("run", "--only", "etcd", "--only", "nats").ExitCode, Is.Zero);
+        Assert.That(File.ReadAllLines(PathOf("calls")), Is.EqualTo(["etcd", "nats"]));
+    }
+
+    [Test]
+    public void Writing_changes_only_the_nine_rows_of_each_page()
+    {
+        string[] pages = ["README.md", "docs/findings/what-it-finds.md"];
+        Array.ForEach(pages, Copy);
+        var before = pages.SelectMany(page => File.ReadAllLines(PathOf(page))).ToArray();
+
+        Assert.That(Script("run", "--write").ExitCode, Is.Zero);
+
+        var after = pages.SelectMany(page => File.ReadAllLines(PathOf(page))).ToArray();
+        Assert.That((after.Length, after.Zip(before).Count(line => line.First != line.Second)), Is.EqualTo((before.Length, 18)));
+    }
+
+    [TestCase("3 of 3", "a", "still-failing", 0)]
+    [TestCase("3 of 3", "a", "fixed", 1)]
+    [TestCase("3 of 3", "a", "failing-differently", 1)]
+    [TestCase("3 of 3", "a", "not-triggered", 1)]
+    [TestCase("3 of 3", "another", "still-failing", 1)]
+    [TestCase("3 of 30", "a", "still-failing", 1)]
+    public void The_retest_passes_only_if_there_are_reliable_reproducers_and_all_fail(string rate, string id, string status, int exitCode)
+    {
+        Write("harness/reproducers/etcd/a.yaml", $"reproduced: {rate}\n");
+        Write("harness/reproducers/etcd/intermittent.yaml", "reproduced: 1 of 2\n");
+        Write("retest.json", JsonSerializer.Serialize(new { retested = new[] { new { id, status } } }));
+        FakeTool("install -D retest.json \"$5/etcd-retest/latest/results.json\"; exit 1");
+
+        Assert.That(Script("retest", "etcd").ExitCode, Is.EqualTo(exitCode));
+    }
+
+    private void Copy(string name) => Write(name, File.ReadAllText(Path.Combine(Repository.Root.FullName, name)));
+
+    private (int ExitCode, string Output) Script(string name, params string[] arguments) =>
+        Run("python3", [$"tests/scorecard/{name}", .. arguments]);
+
+    private void FakeTool(string script)
+    {
+        Write("tool.sh", $"#!/bin/sh\n{script}\n");
+        Run("install", "-D", "tool.sh", "bin/raft-torture");
+    }
+
+    private void FakeResults(string version, string validity, params string[] ids)
+    {
+        var totals = new { rulesPassed = 10, rulesViolated = 2, faultClasses = 1000, faultClassesCovered = 30, operationsTested = 3 };
+        Write("validation.json", JsonSerializer.Serialize(new { validity, totals, mistakes = ids.Select(signature => new { signature }) }));
+        Write("run.json", JsonSerializer.Serialize(new { environment = new[] { new { key = "system version", value = version } } }));
+    }
+}
