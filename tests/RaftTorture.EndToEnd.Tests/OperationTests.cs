@@ -24,9 +24,11 @@ public class OperationTests : SweepFixture
         AssertAsync(With(TinyRaft(AtSigterm(handler)), field), "graceful-restart", expected);
 
     [Test]
-    public Task A_server_finishes_its_shutdown_after_the_signal_has_ended_its_start_script()
+    public Task A_server_finishes_its_shutdown_after_the_signal_has_ended_its_start_script([Values] bool mainThreadExitsFirst)
     {
-        var system = TinyRaft(AtSigterm($"time.sleep(1.5), {Erase}"));
+        var system = TinyRaft(AtSigterm(mainThreadExitsFirst
+            ? $"threading.Timer(1.5, lambda: ({Erase})).start(), __import__('ctypes').CDLL(None).pthread_exit(0)"
+            : $"time.sleep(1.5), {Erase}"));
         Edit(system, "command: [", "command: [sh, -c, '\"$@\" > /dev/null 2>&1; exit', sh, ");
         return AssertAsync(system, "graceful-restart", "linearizable");
     }

@@ -63,8 +63,9 @@ internal class NodeProcess : INodeProcess
 
         bool AreRunning()
         {
-            children.RemoveAll(
-                child => ProcStat.Read(child.Pid) is not { IsDead: false } || ProcessIdentity.Of(child.Pid) != child.Identity);
+            // The main thread can be a zombie while other threads still hold the sockets and files of the process.
+            children.RemoveAll(child => ProcStat.Read(child.Pid) is not { } stat || stat.StartTicks != child.Identity?.Started
+                || (stat.IsDead && ProcessTree.ThreadsOf(child.Pid).Length <= 1));
             return children.Count > 0;
         }
     }
