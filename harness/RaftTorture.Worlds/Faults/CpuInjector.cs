@@ -18,6 +18,7 @@ internal sealed class CpuInjector(IKernel kernel, IReadOnlyDictionary<string, IW
     private const int WindowMs = 1_000;
     private const int Samples = 40;
     private const int SamplesBefore = 10;
+    private const double SlowBaselineMs = 10;
 
     private static readonly TimeSpan ReleasePatience = TimeSpan.FromSeconds(5);
 
@@ -49,9 +50,17 @@ internal sealed class CpuInjector(IKernel kernel, IReadOnlyDictionary<string, IW
     /// <summary>Measures all nodes before it limits any of them. Otherwise a node that waits for a limited one would appear slow already.</summary>
     private async Task<FaultEffect> StarveAllAsync(Fault.StarveCpu starve, CancellationToken cancellation)
     {
-        var before = await Task.WhenAll(starve.Nodes.Select(name => MeasureAsync(nodes[name], SamplesBefore, cancellation)));
+        var before = await Task.WhenAll(starve.Nodes.Select(name => MeasureBaselineAsync(nodes[name], cancellation)));
         var baselines = starve.Nodes.Zip(before).ToDictionary(each => each.First, each => each.Second);
         return await ToAll(starve.Nodes, node => StarveAsync(node, starve.Percent, baselines[node.Id], cancellation));
+    }
+
+    /// <summary>Measures a slow node for longer, because one brief stall can delay all requests of a short measurement.</summary>
+    private async Task<ResponseTimeProbe> MeasureBaselineAsync(IWorldNode node, CancellationToken cancellation)
+    {
+        var brief = await MeasureAsync(node, SamplesBefore, cancellation);
+        var isSlow = system.AnswersWhenReady && brief.LowerQuartileMs > SlowBaselineMs;
+        return isSlow ? await MeasureAsync(node, Samples, cancellation) : brief;
     }
 
     private async Task<FaultEffect> StarveAsync(IWorldNode node, int percent, ResponseTimeProbe before, CancellationToken cancellation)

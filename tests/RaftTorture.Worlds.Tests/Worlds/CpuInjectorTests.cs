@@ -25,6 +25,21 @@ public sealed class CpuInjectorTests
         Assert.That((starved.Confirmed, released.Confirmed), Is.EqualTo((true, true)), $"{starved.Evidence} / {released.Evidence}");
     }
 
+    [Test, Slow]
+    public async Task A_brief_stall_before_the_fault_does_not_hide_its_effect()
+    {
+        await using var node = await LoneNode.StartAsync();
+        await using var kernel = new OwnKernel();
+        await node.SendAsync(Signal.Stop, CancellationToken.None);
+
+        var starving = Injector(kernel, node).ApplyAsync(new Fault.StarveCpu([node.Id], 30), CancellationToken.None);
+        await Task.Delay(400);
+        await node.SendAsync(Signal.Continue, CancellationToken.None);
+
+        var effect = await starving;
+        Assert.That(effect.Confirmed, effect.Evidence);
+    }
+
     /// <remarks>The kernel accepts connections for a process that is stopped, at once.</remarks>
     [Test]
     public async Task A_node_of_which_only_the_port_is_asked_is_starved_by_what_the_kernel_sees()
