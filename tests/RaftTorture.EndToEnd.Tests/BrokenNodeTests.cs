@@ -32,9 +32,8 @@ public class BrokenNodeTests
     }
 
     /// <remarks>
-    /// A transfer raises the term, and then all nodes are killed and forget vote and term: they elect a leader in a term that is over. It
-    /// finds entries of later terms in its own log and its always-on promise stops it, which the harness sees; or entries of one index
-    /// and term differ, which clients see.
+    /// A transfer raises the term, and then all nodes are killed and forget their vote and term, so they elect a leader in an old term.
+    /// The run ends at the first symptom: the leader fails an assertion, its term has had another leader, or clients see wrong data.
     /// </remarks>
     [Test, Slow]
     public async Task A_vote_forgotten_over_a_restart_is_found()
@@ -46,6 +45,9 @@ public class BrokenNodeTests
         var (exitCode, output, error) = await run.EndAsync(TimeSpan.FromMinutes(15));
 
         Assert.That(exitCode, Is.EqualTo(1), output + error);
-        Assert.That(new[] { run.Part("processes"), run.Part("linearizable") }, Has.Some.EqualTo("invalid"));
+        var failed = run.Results().GetProperty("verdict").GetProperty("parts").EnumerateArray()
+            .Where(part => part.GetProperty("validity").GetString() == "invalid")
+            .Select(part => part.GetProperty("checker").GetString());
+        Assert.That(failed, Has.Some.AnyOf("processes", "status", "linearizable"), output);
     }
 }

@@ -96,12 +96,14 @@ public sealed class PacketQueueTests
     public async Task A_cut_link_lets_nothing_through_that_was_held_or_copied()
     {
         await using var network = await BridgeNetwork.MakeAsync(2);
-        await ShapeAsync(network, Open with { DelayMs = 300, DuplicatePercent = 100 });
-        var probes = network.ProbeAsync([There], new ProbeTrain(5, 0, 64, 1000));
+        await ShapeAsync(network, Open with { DelayMs = 600_000, DuplicatePercent = 100 });
+        var probes = network.ProbeAsync([There], new ProbeTrain(5, 0, 64, 2000));
         while ((await network.Kernel.AskAsync(new CountPackets(), default)).Seen < 5)
             await Task.Yield();
         await network.Kernel.AskAsync(new ApplyCuts(Cuts.None with { Packets = [PairOf(network, There)] }), default);
+        await ShapeAsync(network, null);
         Assert.That((await probes).Total, Has.Property("Received").Zero.And.Property("Duplicated").Zero);
+        Assert.That((await network.Kernel.AskAsync(new ReadFirewall(), default)).DroppedPackets, Is.EqualTo(10), "5 packets and 5 copies");
     }
 
     [Test]
