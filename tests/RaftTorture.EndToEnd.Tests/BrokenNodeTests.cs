@@ -45,9 +45,7 @@ public class BrokenNodeTests
         var (exitCode, output, error) = await run.EndAsync(TimeSpan.FromMinutes(15));
 
         Assert.That(exitCode, Is.EqualTo(1), output + error);
-        var failed = run.Results().GetProperty("verdict").GetProperty("parts").EnumerateArray()
-            .Where(part => part.GetProperty("validity").GetString() == "invalid")
-            .Select(part => part.GetProperty("checker").GetString());
+        var failed = run.Parts().Where(part => part.Validity == "invalid").Select(part => part.Checker);
         Assert.That(failed, Has.Some.AnyOf("processes", "status", "linearizable"), output);
     }
 }

@@ -101,10 +101,12 @@ internal sealed class TortureRun : IDisposable
     public JsonElement Results() => JsonDocument.Parse(File.ReadAllText(Path.Combine(RunDirectory, "results.json"))).RootElement;
 
     /// <summary>The verdict of one checker.</summary>
-    public string? Part(string checker) =>
+    public string? Part(string checker) => Parts().Single(part => part.Checker == checker).Validity;
+
+    /// <summary>The verdict of each checker that ran.</summary>
+    public IEnumerable<(string? Checker, string? Validity)> Parts() =>
         Results().GetProperty("verdict").GetProperty("parts").EnumerateArray()
-            .Single(part => part.GetProperty("checker").GetString() == checker)
-            .GetProperty("validity").GetString();
+            .Select(part => (part.GetProperty("checker").GetString(), part.GetProperty("validity").GetString()));
 
     /// <summary>The ids of this run's node processes, from the command lines of all that run.</summary>
     public IReadOnlyList<int> NodeProcesses() => ProcessesWith("--peer-port", _store.FullName);
