@@ -32,5 +32,8 @@ leader:
 # There is no command for a Raft snapshot or for adding a replica, no digest, and no read that a chosen replica must answer.
 operator:
   transfer: {client: STEPDOWN}
-# The leader chooses its successor.
-status-checks: {named-successor: false}
+status-checks:
+  # The leader chooses its successor.
+  named-successor: false
+  # With sync=always, a restarted 2.15 node truncates the stream and replays its Raft log, so the last sequence number falls.
+  rising-applied: false
