@@ -490,9 +490,11 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
             + "otherwise give it {data} as its data directory";
         const string late = "the data survived the restart, but is applied only after the next write, and reads are stale until then: "
             + "a new leader must commit an entry of its term before it serves reads (Raft, section 8)";
+        const string down = "reads and writes worked before the restart, and neither works now: "
+            + "read the node logs, and check that 'command' also starts a node that has data";
         var write = new Operation(Functions.Write, $"{Key}-restart", Value.Of("6-ochre"));
         if (!(await ExpectAsync("write", First, write, new Completion.Ok(write.Value), cancellation, timeLimit / 4)).IsRight)
-            return before;
+            return _hasReadBack && before.Result is not Completion.Ok ? before with { Remedy = down, MayBeMisread = false } : before;
         var what = "read of the last write, after another write";
         var after = await ExpectAsync(what, First, Read(Key), new Completion.Ok(last), cancellation, timeLimit / 4);
         var isAbsent = after.Result is Completion.Ok { Value: Value.Nil };

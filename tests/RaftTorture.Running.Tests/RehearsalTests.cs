@@ -78,6 +78,23 @@ public sealed class RehearsalTests
         Assert.That((meanings[0], meanings.Contains(StepMeaning.Unusable)), Is.EqualTo((first, !comeBack)));
     }
 
+    [TestCase(true, false)]
+    [TestCase(false, true)]
+    [Slow]
+    public async Task An_outage_after_the_restart_is_not_blamed_on_read_rules_that_have_worked(bool readsWorked, bool mayBeMisread)
+    {
+        MemoryCluster cluster = null!;
+        cluster = new MemoryCluster
+        {
+            Nodes = Three,
+            Refuses = (_, operation) => cluster.Applied.OfType<Fault.Start>().Any() || (!readsWorked && operation.F == Functions.Read),
+        };
+
+        var read = (await PlayAsync(cluster)).Single(step => step.What.StartsWith("read of the last write", StringComparison.Ordinal));
+
+        Assert.That((read.IsRight, read.MayBeMisread, read.Remedy is null), Is.EqualTo((false, mayBeMisread, mayBeMisread)));
+    }
+
     [Test]
     public async Task A_log_must_have_what_was_written()
     {
