@@ -1,0 +1,7 @@
+id: wrong-data-after-power-cut
+title: "Acknowledged write missing on a node after a power cut (kill -9 is not enough)"
+episodes:
+- "recovery/killed: power-cut at end"
+snapshot-threshold: 100
+seed: 1
+reproduced: 3 of 3
