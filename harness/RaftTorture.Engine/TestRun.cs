@@ -5,6 +5,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Methods;
 using RaftTorture.Engine.Verdicts;
+using RaftTorture.Reporting.Findings;
 using RaftTorture.Reporting.Incidents;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running;
@@ -156,6 +157,8 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         }
 
         var verdict = startFailure is null ? await DecideAsync() : RunVerdict.FailedStart(startFailure);
+        if (verdict.Validity == Validity.Invalid)
+            environment = [.. environment, .. cluster.Commands.Select(each => NodeCommand.ToEntry(each.Node, each.Words, directory.Path))];
         var record = new RunRecord(
             plan, evidence.History, evidence.Receipts, [.. journal.Leaders], [.. journal.Phases], verdict, [.. environment])
         {

@@ -58,6 +58,8 @@ public static class PlanValidation
 
     private static IEnumerable<string> Rules(Plan plan)
     {
+        if (plan is { Ext4Defaults: true, World: not (WorldCatalog.Lockstep or WorldCatalog.Netns) })
+            yield return $"--ext4-defaults is for rules, fuzz and --world {WorldCatalog.Netns}";
         if (plan is { AfterRules: not null, Trial: null })
             yield return "--after-rule needs --rule and --trial";
         if (!plan.Traits().IsStepped)

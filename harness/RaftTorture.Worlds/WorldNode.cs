@@ -52,6 +52,9 @@ internal sealed class WorldNode : IWorldNode, IDisposable
     /// <summary>How to start the node. All values are set.</summary>
     public StartHow How { get; private set; } = new(Joins: false, IsOtherVersion: false);
 
+    /// <summary>The command of its first start; null before that.</summary>
+    public NodeLaunch? FirstLaunch { get; set; }
+
     public bool RunsOtherVersion => How.IsOtherVersion is true;
 
     public bool IsRunning => Process is { IsAlive: true, IsPaused: false };

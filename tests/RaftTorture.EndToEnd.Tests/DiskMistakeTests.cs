@@ -31,6 +31,26 @@ public class DiskMistakeTests : SweepFixture
     public Task A_disk_bug_fails_an_episode_and_the_timeline_names_the_call(string right, string wrong, string episode, string story) =>
         AssertAsync(TortureRun.StartFuzz([], "--system", TinyRaft((right, wrong)), "--episode", episode), 1, story);
 
+    /// <summary>By default, ext4 writes a file back when it replaces another, which hides the missing fsync of that file.</summary>
+    [TestCase(false, 1)]
+    [TestCase(true, 0)]
+    public async Task A_file_that_is_replaced_without_an_fsync_survives_only_with_the_default_options_of_ext4(bool isDefault, int code)
+    {
+        const string replace = "name = os.path.join(directory, 'id')\n"
+            + "        if os.path.exists(name): int(open(name).read())\n"
+            + "        else: open(name, 'w').close()\n"
+            + "        open(name + '.new', 'wb', 0).write(b'1'); os.rename(name + '.new', name)\n"
+            + "        os.fsync(os.open(directory, os.O_RDONLY))\n        whole = 0";
+        string[] flags = ["--system", TinyRaft(("whole = 0", replace)), "--episode", "catch-up/behind: power-cut at end"];
+        using var run = TortureRun.StartFuzz([], isDefault ? [.. flags, "--ext4-defaults"] : flags);
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(code), output + error);
+        var findings = Directory.GetFiles(run.RunDirectory, "*.md", SearchOption.AllDirectories).Where(file => file.Contains("/findings/"));
+        Assert.That(findings.Select(File.ReadAllText), Has.Exactly(code).Contains("write id.new, 1 B  "));
+    }
+
     [Test]
     public Task The_unmodified_example_passes_the_same_disk_faults()
     {

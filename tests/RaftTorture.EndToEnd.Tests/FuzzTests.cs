@@ -25,6 +25,9 @@ public class FuzzTests : SweepFixture
         Assert.That(output, Does.Contain("fails to restart").And.Contain("AssertionError: old <data>").And.Contain("kill -9 is enough"));
         Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "report.html")), Does.Contain("old &lt;data&gt;"));
         Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "junit.xml")), Does.Contain($"fails: {episode}"));
+        Assert.That(
+            File.ReadAllText(Path.Combine(run.RunDirectory, "findings", $"{id}.md")),
+            Does.Contain("tiny_raft.py --name n1").And.Contain("fsync raft.jsonl").And.Contain("===== KILL -9").And.Contain("old <data>"));
         var kept = Directory.GetDirectories(Path.Combine(run.RunDirectory, "trials"));
         Assert.That(kept, Is.EqualTo([Path.Combine(run.RunDirectory, Fact(run, id, "directory"))]));
 

@@ -64,7 +64,7 @@ public class OperationTests : SweepFixture
         // From its second start on, n1 has no peers if its disk is empty.
         var founds = "arguments.name == 'n1' and not os.path.exists('raft.jsonl') and os.path.exists('FOLDER/started') and peers.clear(); "
             + "arguments.name == 'n1' and open('FOLDER/started', 'w')";
-        return AssertAsync(TinyRaft(AtStart(founds.Replace("FOLDER", Folder))), "empty-disk", "warning empty-disk");
+        return AssertAsync(TinyRaft(LeadsAlone, AtStart(founds.Replace("FOLDER", Folder))), "empty-disk", "warning empty-disk");
     }
 
     [Test]

@@ -152,6 +152,23 @@ internal sealed class ReplayTests
         Assert.That((search.Tallies[0].Trigger!.Classes, search.Tallies[0].Trigger!.IsTested), Is.EqualTo((trigger, true)));
     }
 
+    [TestCase("D01", "durable-entry", true, 1, 1)]
+    [TestCase("D01", "durable-entry", false, 0, 3)]
+    [TestCase("E01", "durable-vote", true, null, null, Description = "a kill is enough")]
+    public void A_rule_that_needs_a_power_cut_is_replayed_with_the_default_options_of_ext4(
+        string mutant, string rule, bool failsWithDefaults, int? failed, int? runs)
+    {
+        var (search, withDefaults) = (new RuleSearch(Three, [Rule.Find(rule)!]), 0);
+
+        MemoryCluster.Sweep(
+            search, _ => search.Tallies[0].Trigger is { IsTested: true } && !failsWithDefaults ? Plain : Plain.With(mutant),
+            Plain.Measure(), (trial, _) => (withDefaults += trial.Plan.Ext4Defaults ? 1 : 0) > 10);
+
+        var result = search.Tallies[0].Trigger!.WithExt4Defaults;
+        Assert.That((search.Tallies[0].Outcome!.State, result?.Failed, result?.Runs), Is.EqualTo((RuleState.Broken, failed, runs)));
+        Assert.That(withDefaults, Is.EqualTo(runs ?? 0));
+    }
+
     [Test]
     public void A_correct_system_passes_episodes_whose_crashes_are_limited_to_a_power_cut_a_kill_or_none(
         [Values("catch-up/behind crash={0}: torn-head at disk 1", "take-snapshot/leader crash={0}: disk-error at disk 1",

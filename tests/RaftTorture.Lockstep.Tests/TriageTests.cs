@@ -128,6 +128,20 @@ internal sealed class TriageTests
             (triage.IdOf(finding), finding.Trigger.IsTested, finding.Trigger.PassingTests[0].Test), Is.EqualTo((id, true, passing)));
     }
 
+    [TestCase(PowerCut, true, 1, 1)]
+    [TestCase(PowerCut, false, 0, 3)]
+    [TestCase(Restart, true, null, null)]
+    public void A_failure_that_needs_a_power_cut_is_replayed_with_the_default_options_of_ext4(
+        TriggerClass bug, bool failsWithDefaults, int? failed, int? runs)
+    {
+        var triage = new Triage([]);
+
+        var finding = Explain(triage, episodes => Needs(bug)(episodes) && (failsWithDefaults || !triage.All[0].WantsExt4Defaults), Guilty);
+
+        var result = finding.Trigger.WithExt4Defaults;
+        Assert.That((finding.Trigger.Classes, finding.Repeated, result?.Failed, result?.Runs), Is.EqualTo((bug, (3, 3), failed, runs)));
+    }
+
     [Test]
     public void Shrinking_to_a_simpler_activity_moves_the_fault_to_the_nearest_step()
     {

@@ -12,5 +12,9 @@ mkdir -p "$root/etc" "$root/var/lib/etcd"
 printf 'root:x:0:0::/:/bin/sh\netcd:x:1001:1002::/:/bin/sh\n' > "$root/etc/passwd"
 printf '#!/bin/sh\n%s --logger zap "$@"\nexit $?\n' "$(command -v etcd)" > "$root/entrypoint"
 chmod 755 "$root" "$root/entrypoint"
-tar -C "$root" -c . | docker import --change 'USER etcd' --change 'VOLUME /var/lib/etcd' --change 'ENTRYPOINT ["/entrypoint"]' \
-  --change 'ENV ETCD_DATA_DIR=/var/lib/etcd/cluster' --change 'STOPSIGNAL SIGINT' - "$1"
+base=$(tar -C "$root" -c . | docker import --change 'USER etcd' --change 'VOLUME /var/lib/etcd' --change 'ENTRYPOINT ["/entrypoint"]' \
+  --change 'ENV ETCD_DATA_DIR=/var/lib/etcd/cluster' -)
+# Docker 20 cannot import a STOPSIGNAL, but a commit keeps that of its container.
+container=$(docker create --stop-signal SIGINT "$base")
+docker commit "$container" "$1"
+docker rm --volumes "$container" > /dev/null

@@ -216,6 +216,10 @@ internal static class PlanOptions
             heading, ["--after-rule"], "TESTS",
             "With --trial, first run these tests on the same cluster, separated by commas: one-vote/0,up-to-date/1.",
             (plan, tests) => plan with { AfterRules = Named("--after-rule", tests) });
+        yield return Of<bool>(
+            heading, ["--ext4-defaults"], null,
+            "Mount the nodes' disks with ext4's default options instead of commit=300,noauto_da_alloc, so that a power cut loses less.",
+            (plan, isDefault) => plan with { Ext4Defaults = isDefault });
         yield return Of<string>(
             heading, ["--activity"], "NAMES",
             $"In the lockstep world, the activities to fuzz, separated by commas: {Activity.Any}, {string.Join(", ", Activity.Names)}.",

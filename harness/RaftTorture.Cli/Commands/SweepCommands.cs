@@ -55,7 +55,7 @@ public static class SweepCommands
         (string Flag, string? Description)[] flags =
         [
             .. own, ("--system", "The same as SYSTEM."), ("--system-option", null), ("--nodes", null), ("--node-arg", null),
-            ("--mutant", null), ("--snapshot-threshold", null), ("--liveness-limit", null),
+            ("--mutant", null), ("--snapshot-threshold", null), ("--liveness-limit", null), ("--ext4-defaults", null),
             ("--stop-at-violation", "Stop at the first finding."),
         ];
         PlanOption[] options = [.. PlanOptions.Create().Where(option => flags.Any(each => each.Flag == option.Option.Name))];

@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Sweeps;
 using RaftTorture.Reporting.Exports;
@@ -40,7 +41,11 @@ internal static class RunConclusion
         RunRecord record, RunDirectory directory, bool hasStarted, IAnsiConsole console, RunProblems problems, bool hasDetails)
     {
         if (hasStarted)
-            ConsoleSummary.Write(console, record, Shown(directory.Path), File.Exists(directory.Report), hasDetails);
+        {
+            var findings = FindingFiles.Save(directory, record, problems.Warn) is { } folder ? Shown(folder) : null;
+            ConsoleSummary.Write(console, record, Shown(directory.Path), File.Exists(directory.Report), hasDetails, findings);
+        }
+
         CiJobOutput.Summarize(record, problems.Warn);
         CiJobOutput.Annotate(RunTestCases.Of(record), console.Profile.Out.Writer);
     }

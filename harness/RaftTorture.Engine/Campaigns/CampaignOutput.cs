@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Engine.Artifacts;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Running.Files;
@@ -31,6 +32,12 @@ public static class CampaignOutput
         Try(() => Directory.CreateDirectory(Path.Combine(directory, CampaignFiles.Stories)));
         foreach (var finding in outcome is ValidationSummary ? point.Replays : [])
             Try(() => ReproducerFiles.Save(Path.Combine(directory, ReproducerFiles.InValidation), finding, overwrites: true));
+        if (outcome is ValidationSummary)
+        {
+            var findings = outcome.Findings.Select(finding => (finding.Example with { Id = finding.Id }, FindingText.CommandOf(finding)));
+            FindingFiles.Save(directory, outcome.Plan.Systems[0], findings, warn);
+        }
+
         foreach (var (name, text) in files)
             Try(() => AtomicFile.Write(Path.Combine(directory, name), text));
         return (FindingLife.Of(campaigns), files.Find(file => file.Name == RunExports.Summary).Text);

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using RaftTorture.Campaigns;
+using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Sweeps;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
@@ -11,11 +12,13 @@ public static class StandaloneFindings
 {
     private const string FileName = "replays.jsonl";
 
-    /// <summary>Writes how to replay each finding into the directory of a sweep that has ended.</summary>
+    /// <summary>Writes each finding as Markdown, and how to replay it, into the directory of a sweep that has ended.</summary>
     public static void Save(Sweep sweep, TestRunResult result, Action<string> warn)
     {
         var plan = result.Record.Plan;
-        var findings = sweep.Result.Occurrences.Select(seen => new KnownFinding(plan.World, plan.System, seen.Id, plan.Seed)
+        var occurrences = sweep.Result.Occurrences;
+        FindingFiles.Save(result.Directory.Path, plan.System, occurrences.Select(seen => (seen, seen.Repeat)), warn);
+        var findings = occurrences.Select(seen => new KnownFinding(plan.World, plan.System, seen.Id, plan.Seed)
         {
             Method = plan.IsFuzz ? Method.Fuzz : Method.Rules,
             Flags = seen.ReplayFlags,

@@ -3,6 +3,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Campaigns;
+using RaftTorture.Reporting.Findings;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
@@ -128,6 +129,7 @@ internal sealed class FuzzSweep : Sweep
         var others = TrialFailure.AllIn(kept.Verdict, episodes[^1]).Where(each => each.Id != finding.Symptom).Select(Story.Describe)
             .ToList();
         var activities = string.Join(", ", all.Select(each => each.First.Episodes[^1].Activity).Distinct());
+        var ext4 = FindingAssumptions.DescribeExt4(seen.Trigger);
         var repeated = seen.Rate is { } rate ? $"It failed in {rate} replays on a new cluster." : "The time was up before a replay.";
         return new FuzzRow(seen.Id, FuzzState.Finding, Story.Describe(finding.Failure.Observed))
         {
@@ -136,7 +138,7 @@ internal sealed class FuzzSweep : Sweep
             Cause = seen.Title,
             PassingTests = string.Join('\n', FindingTitle.PassingTests(seen.Trigger)),
             OtherFailures = others is [] ? null : string.Join("; ", others),
-            Repeated = $"{repeated} The search hit it in {English.Count(all.Count, "episode")} of {activities}.",
+            Repeated = $"{repeated} The search hit it in {English.Count(all.Count, "episode")} of {activities}. {ext4}".TrimEnd(),
             Directory = seen.Directory,
             Repeat = seen.Repeat,
             FoundBy = [.. kept.Verdict.Parts.Where(part => part.Validity == Validity.Invalid).Select(part => part.Checker)],

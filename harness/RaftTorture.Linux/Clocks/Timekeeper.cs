@@ -28,14 +28,15 @@ internal sealed class Timekeeper : IDisposable
 
     private readonly string _name = $"raft-torture-{Guid.NewGuid():n}";
     private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-    private readonly string _data;
+    private readonly string _data, _callLog;
     private Socket? _connection;
     private long _wallShiftNs;
 
     /// <param name="data">The directory in which disk calls may fail, as the program sees it and without links; empty for none.</param>
-    public Timekeeper(string data = "")
+    /// <param name="callLog">The file to which the calls in that directory are appended, as <c>calllog.c</c> says; empty for none.</param>
+    public Timekeeper(string data = "", string callLog = "")
     {
-        _data = data.TrimEnd('/');
+        (_data, _callLog) = (data.TrimEnd('/'), callLog);
         _listener.Bind(new UnixDomainSocketEndPoint($"\0{_name}"));
         _listener.Listen();
     }
@@ -85,7 +86,7 @@ internal sealed class Timekeeper : IDisposable
     /// <param name="hold">Which disk calls are held from the start.</param>
     public string[] Command(IReadOnlyList<string> command, long offsetNs, DiskHold hold = DiskHold.None) =>
     [
-        Program.Path, _name, $"{offsetNs}", $"{(int)hold}", _data,
+        Program.Path, _name, $"{offsetNs}", $"{(int)hold}", _data, _callLog,
         ExternalProgram.Locate(command[0]) ?? command[0], .. command.Skip(1),
     ];
 

@@ -166,7 +166,7 @@ internal sealed partial class DiskSurvey
     {
         var (name, first, lost) = (before.Name, areKept.IndexOf(false), areKept.Count(isKept => !isKept));
         var rest = bytes == before.Bytes ? "the file keeps its length, with zeros or old bytes there"
-            : bytes == 0 ? "the file is empty (on ext4 with noauto_da_alloc)"
+            : bytes == 0 ? "the file is empty"
             : $"the file has {bytes:N0} of its {before.Bytes:N0} bytes";
         var pages = lost == 1 ? $"page {first + 1} of {areKept.Count} is lost"
             : $"{lost} of {areKept.Count} pages are lost, starting at page {first + 1}";

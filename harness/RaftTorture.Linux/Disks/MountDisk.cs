@@ -9,13 +9,16 @@ namespace RaftTorture.Linux.Disks;
 /// <param name="Filesystem">The type of its file system.</param>
 internal sealed record MountDisk(string Device, string Target, string Filesystem = "ext4") : KernelRequest<EmptyReply>
 {
+    /// <summary>Whether the disk is mounted with the defaults of its file system, instead of <see cref="OptionsOf"/>.</summary>
+    public bool HasDefaultOptions { get; init; }
+
     protected override async Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
         var cleanup = services.Get<DiskCleanup>();
         if (cleanup.Contains(DiskCleanupKind.Mount, Target))
             return EmptyReply.It;
         Directory.CreateDirectory(Target);
-        var error = SystemCalls.MountAt(Device, Target, Filesystem, OptionsOf(Filesystem));
+        var error = SystemCalls.MountAt(Device, Target, Filesystem, HasDefaultOptions ? "" : OptionsOf(Filesystem));
         if (error != 0)
             throw SystemCalls.Failure($"mount {Device} at {Target}", error);
         cleanup.Add(DiskCleanupKind.Mount, Target, () => UnmountDisk.UnmountAsync(Target, CancellationToken.None));

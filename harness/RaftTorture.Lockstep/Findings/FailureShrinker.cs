@@ -43,6 +43,7 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
     /// <summary>Maps episodes whose faults were not triggered to copies with the faults at the nearest steps.</summary>
     private readonly Dictionary<string, ImmutableArray<Episode>> _moved = [];
 
+    private readonly Ext4Replays _ext4 = new();
     private Candidate? _next;
     private TriggerEvidence? _known;
 
@@ -84,7 +85,11 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
                where IsReproduced && weaker is not null && passes.ContainsKey(KeyOf(weaker.Episodes))
                select new PassingTest(single, string.Join("; ", weaker.Episodes)),
         ],
+        WithExt4Defaults = _ext4.Result,
     };
+
+    /// <summary>Whether the attempt that <see cref="PlanNext"/> has chosen needs disks with ext4's default mount options.</summary>
+    public bool WantsExt4Defaults => _next is { HasExt4Defaults: true };
 
     private TriggerClass Classes => EpisodeTriggers.Of(Reproducer);
 
@@ -113,6 +118,8 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
         var wanted = known.SelectMany(TestsOf).Where(IsUntried)
             .Concat(IsReproduced ? shrinking.Where(IsUntried).Concat(Confirmations()) : Reproductions());
         _next = Attempts < MaxAttempts ? wanted.FirstOrDefault() : null;
+        if (_next is null && IsReproduced && Failure.Episodes.Length <= FewEpisodes && Contains(TriggerClass.PowerCut) && _ext4.IsWanted)
+            _next = new(Failure.Episodes, "") { HasExt4Defaults = true };
         IsDone = _next is null;
     }
 
@@ -130,6 +137,13 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
     /// <param name="last">The outcome of the attempt's last episode; null if the attempt failed in any way, or ended earlier.</param>
     public void EndAttempt(EpisodeFailure? same, EpisodeOutcome? last)
     {
+        if (WantsExt4Defaults)
+        {
+            IsRunning = false;
+            _ext4.Add(same is not null ? true : last is { WhyNot: null } ? false : null);
+            return;
+        }
+
         var (episodes, change) = _next!;
         var key = KeyOf(same?.Episodes ?? episodes);
         var (runs, failures) = _attempts.GetValueOrDefault(key);
@@ -269,5 +283,8 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
     }
 
     /// <param name="Change">Names what was left out.</param>
-    private sealed record Candidate(ImmutableArray<Episode> Episodes, string Change);
+    private sealed record Candidate(ImmutableArray<Episode> Episodes, string Change)
+    {
+        public bool HasExt4Defaults { get; init; }
+    }
 }

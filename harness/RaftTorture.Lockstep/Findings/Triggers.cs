@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Text.Json.Serialization;
 using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Lockstep;
@@ -38,6 +39,10 @@ public sealed record TriggerEvidence(TriggerClass Classes, bool IsTested)
 {
     /// <summary>The nearest tests that pass, each without one of the classes. The most severe class comes first.</summary>
     public IReadOnlyList<PassingTest> PassingTests { get; init; } = [];
+
+    /// <summary>How often the test failed on disks with ext4's default mount options; null if it was not replayed with them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Ext4Result? WithExt4Defaults { get; init; }
 }
 
 /// <param name="Test">The episodes, or a description of the rule's scenario.</param>

@@ -105,7 +105,8 @@ internal sealed class FuzzSearch(
     {
         var attempt = new EpisodeBatch(failure.BeginAttempt());
         _budget.Shrinking++;
-        return Create("shrink", attempt, ended => EndAttempt(failure, attempt, ended), failure.First.SnapshotThreshold);
+        return Create(
+            "shrink", attempt, ended => EndAttempt(failure, attempt, ended), failure.First.SnapshotThreshold, failure.WantsExt4Defaults);
     }
 
     /// <summary>The outcomes of the episodes that a trial has ended, and of the one in which it got stuck.</summary>
@@ -153,9 +154,11 @@ internal sealed class FuzzSearch(
         }
         : entry with { Outcome = new TrialOutcome.Failed(Triage.IdOf(failure), failure.First.Observed.Harm) };
 
-    private SweepTrial Create(string purpose, EpisodeBatch batch, Action<EndedTrial> record, int? snapshotThreshold = null)
+    private SweepTrial Create(
+        string purpose, EpisodeBatch batch, Action<EndedTrial> record, int? snapshotThreshold = null, bool hasExt4Defaults = false)
     {
-        var (name, own) = ($"{purpose}-{++_trials}", PlanOf(batch.Episodes, snapshotThreshold));
+        var name = $"{purpose}-{++_trials}";
+        var own = PlanOf(batch.Episodes, snapshotThreshold) with { Ext4Defaults = plan.Ext4Defaults || hasExt4Defaults };
         var (stalls, trial) = (_stalls.ToArray(), (EpisodeTrial?)null);
         return new SweepTrial(name, own, CreateTrial, Add)
         {

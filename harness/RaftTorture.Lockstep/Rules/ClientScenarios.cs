@@ -70,7 +70,8 @@ internal static class ClientScenarios
         c.Network.Release(firstReply); // This keeps the old leader from stepping down for lack of replies.
         var read = c.Clients.Read(old, key);
         var late = c.Network.Unpark();
-        AwaitAnswer(trial, read, []);
+        AwaitAnswer(trial, read, [], late is [] ? "" : $" It received the delayed reply of {successor} before that request, "
+            + $"and receives that of {voter} right after it.");
         RequirePrerequisite(!hasLateReplies || late.Length > 0, "delayed replies, but a deposed leader closes its connections first");
         if (isPause && hasLease && read.IsOk)
             c.AddToTimeline($"{old} serves reads without contacting a quorum. "
@@ -240,13 +241,13 @@ internal static class ClientScenarios
     }
 
     /// <param name="companions">The followers that the old leader still reaches.</param>
-    private static void AwaitAnswer(RuleTrial trial, Request read, Member[] companions)
+    private static void AwaitAnswer(RuleTrial trial, Request read, Member[] companions, string meanwhile = "")
     {
         var (c, old, key) = (trial.Conductor, trial.Nodes[0], read.Operation.Key);
         var replies = companions.Select(old.CountFrom).ToArray();
         c.Drive(old, companions, () => !read.IsOpen, elections: 0.5);
         var company = companions.Length > 0 ? $", which still reaches {Names(companions)}," : "";
-        c.AddToTimeline($"A client asks {old}{company} for {key}. Response: {AnswerOf(read)}.");
+        c.AddToTimeline($"A client asks {old}{company} for {key}.{meanwhile} Response: {AnswerOf(read)}.");
 
         // A leader that refuses at once has no need to ask anybody.
         var isHeard = !read.IsOpen || replies.All(count => count() > 0);

@@ -112,7 +112,8 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         var (tally, choice) = (first.Tally, first.Choice);
         tally.Begin(choice);
         var (rule, trial, tests) = (tally.Rule, (RuleTrial?)null, new List<WantedTest> { first });
-        var purpose = choice.IsBaseline ? "baseline" : choice.IsKill ? "kill" : choice.IsConfirmation ? "alone" : null;
+        var purpose = choice.IsBaseline ? "baseline" : choice.IsKill ? "kill" : choice.HasExt4Defaults ? "ext4"
+            : choice.IsConfirmation ? "alone" : null;
         var name = $"{rule.Name}-{choice.Number}{(purpose is null ? "" : $"-{purpose}-{++_extraTrials}")}";
         var replayed = replays?.FirstOrDefault(known => known.Rule == rule && known.AfterRules is not []);
         var own = plan with
@@ -122,9 +123,11 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
             AfterRules = replayed?.AfterRules,
             Nodes = [.. plan.Nodes.Take(rule.NodeCount)],
             SnapshotThreshold = rule.NeedsSnapshots ? Math.Min(plan.SnapshotThreshold, SnapshotThreshold) : plan.SnapshotThreshold,
+            Ext4Defaults = plan.Ext4Defaults || choice.HasExt4Defaults,
             StopAtViolation = false,
         };
-        return new SweepTrial(name, own, Create, end => choice.IsKill ? AddKill(tally, name, choice, end) : AddAll(tests, name, trial, end))
+        return new SweepTrial(
+            name, own, Create, end => choice.IsWeaker ? AddWeaker(tally, name, choice, end) : AddAll(tests, name, trial, end))
         {
             CompletePlan = begun => tests is not [_, .., var last] ? begun : begun with
             {
@@ -248,23 +251,23 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     }
 
     /// <summary>
-    /// Records a trial with kill -9 instead of the power cut. A violation of the rule is the same finding, and any other failure is a new
-    /// one.
+    /// Records a trial with kill -9 instead of the power cut, or with ext4's default options. A violation of the rule is the same finding,
+    /// and any other failure is a new one.
     /// </summary>
-    private string AddKill(RuleTally tally, string name, TrialChoice choice, TrialEnd end)
+    private string AddWeaker(RuleTally tally, string name, TrialChoice choice, TrialEnd end)
     {
         var outcome = RuleOutcome.From(end.Verdict, end.Result, tally.Rule);
         var hasPassed = end is { Verdict.Validity: not Validity.Invalid, WhyStopped: null, Result: { HasReachedTest: true } result }
             && (result.IsSetUp || result.IsUntestable);
-        tally.AddKill(outcome.State == RuleState.Broken ? true : hasPassed ? false : null);
+        tally.AddWeaker(choice, outcome.State == RuleState.Broken ? true : hasPassed ? false : null);
+        var crash = choice.IsKill ? TriggerClass.Restart : TriggerClass.PowerCut;
         foreach (var failure in TrialFailure.AllIn(end.Verdict, episode: null).Skip(outcome.State == RuleState.Broken ? 1 : 0))
         {
             var entry = new LedgerEntry(tally.Rule.Name, new TrialOutcome.Failed(failure.Id, failure.Harm));
-            _entries.Add(
-                (entry, new(tally.Rule, name, failure, IsBroken: false) { Number = choice.Number, Crashes = TriggerClass.Restart }));
+            _entries.Add((entry, new(tally.Rule, name, failure, IsBroken: false) { Number = choice.Number, Crashes = crash }));
         }
 
-        return hasPassed ? "it passes after a kill" : $"{outcome.State}, {outcome.Why}";
+        return hasPassed ? $"it passes {(choice.IsKill ? "after a kill" : "with ext4's defaults")}" : $"{outcome.State}, {outcome.Why}";
     }
 
     /// <param name="trial">Null if its cluster was never created.</param>

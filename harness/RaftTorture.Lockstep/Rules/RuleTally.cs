@@ -3,7 +3,8 @@ namespace RaftTorture.Lockstep;
 /// <summary>Decides which trials a rule gets, and combines their results.</summary>
 /// <remarks>
 /// A rule passes if each of its cases was set up. It is violated if a trial fails and its baseline passes: the same scenario without the
-/// decisive action. If the failed trial had a power cut, another one with kill -9 shows whether an fsync is missing.
+/// decisive action. If the failed trial had a power cut, another one with kill -9 shows whether an fsync is missing. If one is, the
+/// trial is also replayed with ext4's default mount options.
 /// </remarks>
 internal sealed class RuleTally(Rule rule)
 {
@@ -56,7 +57,11 @@ internal sealed class RuleTally(Rule rule)
         null or { Fault: TriggerClass.None } => null,
         { FailsAfterKill: true } or { Fault: TriggerClass.Restart } => new(TriggerClass.Restart, IsTested: true),
         { FailsAfterKill: null } => new(_suspicion.Fault, IsTested: false),
-        _ => new(_suspicion.Fault, IsTested: true) { PassingTests = [new(TriggerClass.PowerCut, "the same scenario")] },
+        _ => new(_suspicion.Fault, IsTested: true)
+        {
+            PassingTests = [new(TriggerClass.PowerCut, "the same scenario")],
+            WithExt4Defaults = _suspicion.Ext4.Result,
+        },
     };
 
     public int PassedVariants => _variants.Count(variant => variant.Passed > 0);
@@ -124,7 +129,9 @@ internal sealed class RuleTally(Rule rule)
         {
             var isWanted = suspicion.Passed + suspicion.Running < WantedBaselines && suspicion.Attempts < MaxAttempts;
             return isWanted ? (new TrialChoice(suspicion.Number, IsBaseline: true), -1)
-                : suspicion is { WantsKill: true, Kills.Running: 0 } ? (new TrialChoice(suspicion.Number) { IsKill = true }, -1)
+                : suspicion.Weaker.Running > 0 ? null
+                : suspicion.WantsKill ? (new TrialChoice(suspicion.Number) { IsKill = true }, -1)
+                : suspicion.WantsExt4Defaults ? (new TrialChoice(suspicion.Number) { HasExt4Defaults = true }, -1)
                 : null;
         }
 
@@ -142,25 +149,28 @@ internal sealed class RuleTally(Rule rule)
     }
 
     /// <summary>Whether a trial of this variant has finished before.</summary>
-    public bool HasOutcomeOf(TrialChoice choice) => choice.IsBaseline || choice.IsKill || VariantOf(choice).Outcome is not null;
+    public bool HasOutcomeOf(TrialChoice choice) => choice.IsBaseline || choice.IsWeaker || VariantOf(choice).Outcome is not null;
 
     public void Begin(TrialChoice choice)
     {
-        var attempts = choice.IsBaseline ? _suspicion! : choice.IsKill ? _suspicion!.Kills : VariantOf(choice);
+        var attempts = choice.IsBaseline ? _suspicion! : choice.IsWeaker ? _suspicion!.Weaker : VariantOf(choice);
         attempts.Attempts++;
         attempts.Running++;
         VariantOf(choice).IsWithdrawn &= !choice.IsConfirmation;
     }
 
-    /// <summary>Records the trial in which a kill replaced the power cut.</summary>
+    /// <summary>Records a trial in which a kill replaced the power cut, or in which the disks had ext4's default options.</summary>
     /// <param name="hasFailed">Null if it has not reached the test.</param>
-    public void AddKill(bool? hasFailed)
+    public void AddWeaker(TrialChoice choice, bool? hasFailed)
     {
         Trials++;
         if (_suspicion is not { } suspicion)
             return;
-        suspicion.Kills.Running--;
-        suspicion.FailsAfterKill = hasFailed;
+        suspicion.Weaker.Running--;
+        if (choice.IsKill)
+            suspicion.FailsAfterKill = hasFailed;
+        else
+            suspicion.Ext4.Add(hasFailed);
     }
 
     /// <param name="fault">The worst crash that the trial had.</param>
@@ -352,14 +362,19 @@ internal sealed class RuleTally(Rule rule)
 
         public TriggerClass Fault => fault;
 
-        public Attempted Kills { get; } = new();
+        public Attempted Weaker { get; } = new();
+
+        public Ext4Replays Ext4 { get; } = new();
 
         /// <summary>Null until a trial with a kill has reached the test.</summary>
         public bool? FailsAfterKill { get; set; }
 
-        public bool WantsKill => fault > TriggerClass.Restart && FailsAfterKill is null && Kills.Attempts - Kills.Running < FewAttempts;
+        public bool WantsKill => fault > TriggerClass.Restart && FailsAfterKill is null && Weaker.Attempts - Weaker.Running < FewAttempts;
 
-        public bool IsDecided => !WantsKill && (Passed >= WantedBaselines || (Attempts >= MaxAttempts && Running == 0));
+        public bool WantsExt4Defaults => FailsAfterKill is false && Ext4.IsWanted;
+
+        public bool IsDecided =>
+            !WantsKill && !WantsExt4Defaults && (Passed >= WantedBaselines || (Attempts >= MaxAttempts && Running == 0));
     }
 }
 
@@ -370,6 +385,12 @@ internal sealed record TrialChoice(int Number, bool IsBaseline = false)
     /// <summary>Whether a kill replaces its power cut.</summary>
     public bool IsKill { get; init; }
 
+    /// <inheritdoc cref="Scenarios.Plans.Plan.Ext4Defaults"/>
+    public bool HasExt4Defaults { get; init; }
+
+    /// <summary>Whether it repeats a failed test with a milder crash.</summary>
+    public bool IsWeaker => IsKill || HasExt4Defaults;
+
     /// <summary>Whether it repeats a test whose reused cluster has failed.</summary>
     public bool IsConfirmation { get; init; }
 
@@ -377,5 +398,5 @@ internal sealed record TrialChoice(int Number, bool IsBaseline = false)
     public bool IsRetry { get; init; }
 
     /// <summary>Whether it investigates a failure, and so has its cluster to itself.</summary>
-    public bool RunsAlone => IsBaseline || IsKill || IsConfirmation;
+    public bool RunsAlone => IsBaseline || IsWeaker || IsConfirmation;
 }

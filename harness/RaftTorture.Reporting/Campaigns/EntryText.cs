@@ -1,5 +1,6 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Reporting.Findings;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 
@@ -29,6 +30,8 @@ internal static class EntryText
             yield return ("expected", reason);
         foreach (var test in FindingTitle.PassingTests(seen.Trigger))
             yield return ("passes", test);
+        if (FindingAssumptions.DescribeExt4(seen.Trigger) is { } ext4)
+            yield return ("ext4", ext4);
         if (seen is { BrokenRule: null, Rate: { } rate, Trigger.IsTested: false } && rate.Failed == 0)
             yield return ("replays", $"It did not reproduce in {English.Count(rate.Runs, "replay")}.");
         if (seen.Guess is { } guess)

@@ -1,6 +1,7 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Results;
 using RaftTorture.Lockstep;
+using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
@@ -29,7 +30,7 @@ internal static class FindingTitle
             return LoggedError.Describe(failure.Crash!, circumstances: circumstances).TrimEnd('.');
 
         // The final checks read each node as the leader of a healthy cluster, so an old value there means a wrong state, not a stale read.
-        var violation = part.Violations().FirstOrDefault();
+        var violation = Story.ClearestViolation(part);
         var isMissing = violation is { Class: ViolationClass.StaleRead or ViolationClass.Inversion }
             && !TrialFailure.ShowsSecondApply(violation)
             && trial.Moves.LastOrDefault(move => move.Kind is MoveKind.Audit or MoveKind.Scenario) is { Kind: MoveKind.Audit } audit

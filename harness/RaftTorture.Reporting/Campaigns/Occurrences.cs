@@ -59,6 +59,12 @@ public static class Occurrences
         return InTrial(trial, failure with { Id = place.Id }, title, place) with { FormerIds = place.FormerIds, Trigger = trigger };
     }
 
+    /// <summary>Returns the failures of a lockstep test that has run alone, so that their triggers are not known.</summary>
+    internal static IEnumerable<Occurrence> FromTrial(RunRecord trial) =>
+        from failure in TrialFailure.AllIn(trial.Verdict, episode: null)
+        let place = Occurrence.At("", ".", RepeatCommand.For(trial))
+        select InTrial(trial, failure, FindingTitle.Of(trial, failure, trigger: null, otherwise: ""), place);
+
     /// <summary>One for each crash, and one for each other id with each of its likely causes.</summary>
     /// <param name="record">An invalid run in real time.</param>
     public static IReadOnlyList<Occurrence> FromRun(RunRecord record, string where, string directory)
@@ -140,11 +146,11 @@ public static class Occurrences
         var story = Story.Sentences(trial).SkipLast(1);
         if (failure.Part is not { } part)
             return FromCrash(failure.Crash!, story, place) with { Title = title };
-        var violation = part.Violations().FirstOrDefault();
+        var violation = Story.ClearestViolation(part);
         return place with
         {
             Id = failure.Id,
-            FormerIds = Triggers.ParseId(failure.Id) is null ? [FormerIdOf(part, violation)] : [],
+            FormerIds = Triggers.ParseId(failure.Id) is null ? [FormerIdOf(part, part.Violations().FirstOrDefault())] : [],
             Title = title,
             Harm = failure.Harm,
             Story = [.. story, $"Finding: {(violation?.Sentence ?? part.Summary).TrimEnd('.')}."],

@@ -1,6 +1,7 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Reporting.Findings;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
 using RaftTorture.Reporting.Rules;
@@ -120,6 +121,7 @@ internal static class ValidationPage
             {(finding.Shrunk is { } story ? Html.Of($"<p>Shrunk to {story.Size}{FindingText.Remarks(story)}.</p>") : Html.Empty)}
             <p class="hint">To reproduce it{(finding.Shrunk is null ? "" : ", in the directory of this page")}:</p>
             <pre class="command" tabindex="0"><code>{FindingText.CommandOf(finding)}</code></pre>
+            <p class="hint">To report it, paste {Link(FindingMarkdown.Folder, "its Markdown", $"{finding.Id}.md")} into an issue.</p>
             <p class="hint">Diagrams, histories and logs:</p>
             <ul>{places}</ul>
             {symptoms}

@@ -1,5 +1,6 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Reporting.Findings;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Summaries;
@@ -91,6 +92,7 @@ public static class ValidationTerminal
             .. EntryText.Notes(finding), ("seen by", EntryText.Places(finding)), .. entry.Skip(1)
                 .Select(e => ("also", EntryText.AsSymptom(e))),
         ]);
+        WriteFact(console, "markdown", Path.Combine(directory, FindingMarkdown.PathOf(finding.Id)));
         WriteFact(console, "repeat", FindingText.CommandOf(finding, directory));
     }
 

@@ -6,7 +6,7 @@ namespace RaftTorture.Reporting.Exports;
 /// <summary>Escapes untrusted text for Markdown.</summary>
 internal static class MarkdownText
 {
-    private const string Harmless = ".,:;'()/-";
+    private const string Harmless = ".,:;'\"()/-=";
 
     /// <remarks>
     /// Any ASCII punctuation may be escaped with a backslash (CommonMark 2.4). The special characters of HTML become entities, for programs that ignore the backslash.

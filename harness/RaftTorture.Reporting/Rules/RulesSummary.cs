@@ -16,7 +16,8 @@ internal static class RulesSummary
     /// <summary>The maximum number of timelines to print, because one bug often breaks several rules. The report has the others.</summary>
     private const int MaxStories = 3;
 
-    public static void Write(IAnsiConsole console, RunRecord record, IReadOnlyList<SweepRow> rows, string runDirectory, bool hasReport)
+    public static void Write(
+        IAnsiConsole console, RunRecord record, IReadOnlyList<SweepRow> rows, string runDirectory, bool hasReport, string? findings)
     {
         var table = rows[0] is RuleRow ? Plain("rule", "result", "why") : Plain("activity", "result", "what was tried");
         table.Columns[0].NoWrap();
@@ -43,6 +44,7 @@ internal static class RulesSummary
 
         foreach (var (name, value) in record.Verdict.Facts)
             WriteFact(console, name, value);
+        WriteFindings(console, findings);
         WriteFact(console, hasReport ? "report" : "files", hasReport ? Path.Combine(runDirectory, "report.html") : runDirectory);
         var validity = record.Verdict.Validity;
         console.Write(new Paragraph()
@@ -51,7 +53,7 @@ internal static class RulesSummary
     }
 
     /// <summary>Prints a single test: its timeline, and its result for the rule or the episodes.</summary>
-    public static void WriteTrial(IAnsiConsole console, RunRecord record, string runDirectory, bool hasReport)
+    public static void WriteTrial(IAnsiConsole console, RunRecord record, string runDirectory, bool hasReport, string? findings)
     {
         var validity = record.Verdict.Validity;
         console.WriteLine();
@@ -63,6 +65,7 @@ internal static class RulesSummary
                 WriteFact(console, name, value);
         }
 
+        WriteFindings(console, findings);
         WriteFact(console, hasReport ? "report" : "files", hasReport ? Path.Combine(runDirectory, "report.html") : runDirectory);
         WriteFact(console, "repeat", RepeatCommand.For(record));
         var obstacle = validity == Validity.Unknown ? RuleOutcome.BlockerOf(record.Verdict) : null;

@@ -25,6 +25,17 @@ public static class Story
     internal static string Describe(TrialFailure failure) =>
         failure.Crash is { } crash ? LoggedError.Describe(crash, crash.Node) : failure.Part!.Summary;
 
+    /// <summary>
+    /// Returns the violation that a lockstep test reports. A write that was applied twice comes first, because it also explains the others,
+    /// such as a compare-and-set that was rejected although it took effect.
+    /// </summary>
+    internal static Violation? ClearestViolation(Verdict verdict) =>
+        verdict.Violations().OrderBy(violation => !TrialFailure.ShowsSecondApply(violation)).FirstOrDefault();
+
+    /// <summary>Returns when the test that the timeline shows began.</summary>
+    internal static long StartOf(RunRecord record) =>
+        FindTests(record) is (var starts, >= 0 and var shown) ? record.Moves[starts[shown]].TimeNs : 0;
+
     /// <summary>Returns the sentences with their actions. In a failed test, one of them also quotes a message.</summary>
     internal static List<StoryStep> Steps(RunRecord record) => DecisiveMessage.Quote([.. Split(record)], record);
 
@@ -34,14 +45,10 @@ public static class Story
     private static IEnumerable<StoryStep> Split(RunRecord record)
     {
         var (moves, stage, hasDecisive) = (new List<LockstepMove>(), (MoveKind?)null, false);
-        var starts = record.Moves.Index().Where(each => each.Item.Kind == MoveKind.Scenario).Select(each => each.Index).ToList();
-        var violation = record.Verdict.Violations().FirstOrDefault();
+        var ((starts, shown), violation) = (FindTests(record), ClearestViolation(record.Verdict));
         var late = violation is not null && WrongAnswer.Of(violation) is var wrong && IsLate(wrong, record) ? wrong : null;
-
-        // The check of the whole history can find a wrong response in an episode before the last one.
-        var shown = starts.FindLastIndex(start => !(violation?.FirstImpossible.TimeNs < record.Moves[start].TimeNs));
         if (shown > 0)
-            yield return new(DescribeEarlier(record.Plan, shown, starts.Count), []);
+            yield return new(DescribeEarlier(record.Plan, shown, starts.Count), []) { IsAboutEarlierTests = true };
         var (first, end) = (shown > 0 ? starts[shown] : 0, starts.Skip(Math.Max(shown, 0) + 1).FirstOrDefault(record.Moves.Length));
         foreach (var move in record.Moves.Take(end).Where((move, index) => index >= first || move.Kind == MoveKind.Role))
         {
@@ -59,7 +66,7 @@ public static class Story
                     continue; // The commands are tried before the first episode.
                 var isTested = hasDecisive && stage == MoveKind.Scenario && record.Plan.Episodes is null;
                 var isDecisive = isTested ? HasAnswerOf(violation, moves.FirstOrDefault(move), move) : move.IsDecisive && !hasDecisive;
-                yield return new(move.Text ?? "", [.. moves], isDecisive);
+                yield return new(move.Text ?? "", [.. moves], isDecisive) { EndNs = move.TimeNs };
                 hasDecisive |= move.IsDecisive;
                 moves.Clear();
             }
@@ -100,6 +107,15 @@ public static class Story
             move.Kind == MoveKind.Answer && move.Text?.StartsWith("read ", StringComparison.Ordinal) is true;
     }
 
+    /// <returns>The index of the action with which each test of the cluster began, and the number of the test to show.</returns>
+    /// <remarks>The check of the whole history can find a wrong response in a test before the last one.</remarks>
+    private static (List<int> Starts, int Shown) FindTests(RunRecord record)
+    {
+        var starts = record.Moves.Index().Where(each => each.Item.Kind == MoveKind.Scenario).Select(each => each.Index).ToList();
+        var wrongNs = ClearestViolation(record.Verdict)?.FirstImpossible.TimeNs;
+        return (starts, starts.FindLastIndex(start => !(wrongNs < record.Moves[start].TimeNs)));
+    }
+
     /// <summary>Sums up the earlier episodes in one sentence, because their steps would look like the cause of the failure.</summary>
     private static string DescribeEarlier(Plan plan, int earlier, int begun)
     {
@@ -126,4 +142,10 @@ internal sealed record StoryStep(string Sentence, LockstepMove[] Moves, bool IsD
 {
     /// <summary>The message that its sentence quotes; null for none.</summary>
     public SentMessage? Quoted { get; init; }
+
+    /// <summary>When its actions had ended. The steps that only sum up the result have no end.</summary>
+    public long EndNs { get; init; } = long.MaxValue;
+
+    /// <summary>Whether it only says that other tests have run on the cluster.</summary>
+    public bool IsAboutEarlierTests { get; init; }
 }

@@ -109,6 +109,7 @@ public static class RepeatCommand
             .. Unless("--topology", $"{plan.Topology}", ""),
             .. Unless("--reads-per-element", $"{plan.ReadsPerElement}", ""),
             .. plan.Logged.Select(what => $"--log-{what}"),
+            .. plan.Ext4Defaults ? new[] { "--ext4-defaults" } : [],
             .. plan.StopAtViolation ? new[] { "--stop-at-violation" } : [],
             .. Unless("--check-time-limit", Text(plan.CheckSeconds), Text(usual.CheckSeconds)),
             .. Unless("--check-memory", Text(plan.CheckBytes), Text(usual.CheckBytes)),
@@ -137,6 +138,7 @@ public static class RepeatCommand
         .. Unless("--snapshot-threshold", Text(plan.SnapshotThreshold), Text(usual.SnapshotThreshold)),
         .. Unless("--time-limit", Text(plan.TimeLimitSeconds), Text(usual.TimeLimitSeconds)),
         .. Unless("--liveness-limit", plan.GivenLivenessSeconds is { } limit ? Text(limit) : "", ""),
+        .. plan.Ext4Defaults ? new[] { "--ext4-defaults" } : [],
         .. plan.StopAtViolation ? new[] { "--stop-at-violation" } : [],
     ];
 

@@ -27,7 +27,7 @@ public sealed partial record RepeatedLine(string Node, Repetitions All, Repetiti
         foreach (var line in WithoutStackTraces(lines))
         {
             var text = LogPatterns.Shorten(line.Text);
-            ref var tally = ref CollectionsMarshal.GetValueRefOrAddDefault(tallies, (Number().Replace(text, "0"), line.Node), out _);
+            ref var tally = ref CollectionsMarshal.GetValueRefOrAddDefault(tallies, (ShapeOf(text), line.Node), out _);
             tally = tally.Add(new Repetitions(text, line.Number, 1, line.TimeNs, line.TimeNs));
         }
 
@@ -43,8 +43,11 @@ public sealed partial record RepeatedLine(string Node, Repetitions All, Repetiti
         ];
     }
 
+    /// <summary>Returns a text that is equal for lines that differ only in numbers.</summary>
+    internal static string ShapeOf(string line) => Number().Replace(LogPatterns.Shorten(line), "0");
+
     /// <summary>Leaves out lines without a word, and the frames of .NET, Java and Python. The line with the exception stays.</summary>
-    private static IEnumerable<LogLine> WithoutStackTraces(IEnumerable<LogLine> lines)
+    internal static IEnumerable<LogLine> WithoutStackTraces(IEnumerable<LogLine> lines)
     {
         var isTraceback = false;
         foreach (var line in lines)

@@ -21,17 +21,19 @@ public static class ConsoleSummary
     /// <param name="runDirectory">The run directory, as it is to be shown.</param>
     /// <param name="hasReport">Whether there is a report.html.</param>
     /// <param name="hasDetails">Whether to list each check, situation and kind of operation. Otherwise a valid run fits one screen.</param>
-    public static void Write(IAnsiConsole console, RunRecord record, string runDirectory, bool hasReport = true, bool hasDetails = false)
+    /// <param name="findings">The folder with the failures as Markdown, as it is to be shown; null if there is none.</param>
+    public static void Write(
+        IAnsiConsole console, RunRecord record, string runDirectory, bool hasReport = true, bool hasDetails = false, string? findings = null)
     {
         if (SweepRow.AllIn(record.Verdict) is [_, ..] rules)
         {
-            RulesSummary.Write(console, record, rules, runDirectory, hasReport);
+            RulesSummary.Write(console, record, rules, runDirectory, hasReport, findings);
             return;
         }
 
         if (record.Plan.Traits().IsStepped)
         {
-            RulesSummary.WriteTrial(console, record, runDirectory, hasReport);
+            RulesSummary.WriteTrial(console, record, runDirectory, hasReport, findings);
             return;
         }
 
@@ -45,6 +47,7 @@ public static class ConsoleSummary
         }
 
         WriteLines(console, RunOverview.Lines(summary, sumsUpChecks: !hasDetails));
+        WriteFindings(console, findings);
         foreach (var (name, text) in Facts(summary, runDirectory, hasReport, hasDetails))
             WriteFact(console, name, text);
         WriteLastLine(console, record.Verdict, VerdictWords.LastLine(record));
@@ -143,6 +146,12 @@ public static class ConsoleSummary
         ("repeat", RepeatCommand.For(summary.Record)),
         .. summary.Record.Incidents is [{ Cause.Command: { } command }, ..] ? [("rule", command)] : Array.Empty<(string, string)>(),
     ];
+
+    internal static void WriteFindings(IAnsiConsole console, string? folder)
+    {
+        if (folder is not null)
+            WriteFact(console, "markdown", $"{folder}/");
+    }
 
     /// <summary>Writes past the renderer, which would wrap paths and commands so that they could not be copied.</summary>
     internal static void WriteFact(IAnsiConsole console, string name, string text)

@@ -11,7 +11,8 @@ public abstract partial record Fault
         internal const string Name = "shutdown";
 
         /// <summary>Nodes that are paused for a moment around the signal, so that the requests which need them are still open.</summary>
-        internal ImmutableArray<string> Stalled { get; init; } = [];
+        /// <remarks>The parser of scenarios runs no initializer.</remarks>
+        internal ImmutableArray<string> Stalled { get => field.IsDefault ? [] : field; init; }
 
         public override FaultKind Kind => FaultKind.Kill;
 

@@ -176,6 +176,9 @@ public sealed record Plan
     /// <summary>With <see cref="Trial"/>, the tests that run first on the same cluster, such as <c>one-vote/0</c>; null for none.</summary>
     public ImmutableArray<string>? AfterRules { get; init; }
 
+    /// <summary>Whether the nodes' disks have ext4's default mount options, with which a power cut loses less.</summary>
+    public bool Ext4Defaults { get; init; }
+
     /// <summary>The situations that the paced schedule sets up only after all others; null for none.</summary>
     public ImmutableArray<string>? DeferredSituations { get; init; }
 

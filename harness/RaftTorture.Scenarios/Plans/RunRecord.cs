@@ -40,6 +40,9 @@ public sealed record RunRecord(
     /// <summary>The environment entry with the number of new snapshots in the nodes' status. It is missing if they report none.</summary>
     internal const string Snapshots = "snapshots seen";
 
+    /// <summary>The start of the name of the environment entries with the nodes' commands. Only an invalid run has them.</summary>
+    internal const string CommandOf = "command of ";
+
     /// <summary>The entry of the environment of a system whose followers report no term.</summary>
     public static KeyValuePair<string, string> OnlyLeaders { get; } = new("status", "only the log lines of new leaders");
 

@@ -12,7 +12,8 @@ namespace RaftTorture.Worlds.Lockstep;
 
 /// <summary>A node of the <c>lockstep</c> world: its network and its clock. The object stays the same across restarts.</summary>
 /// <param name="ownsClock">Whether it runs under a <see cref="Timekeeper"/>. Otherwise it is stopped between its steps.</param>
-internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock) : IDisposable
+/// <param name="callLog">The file to which the tracer appends its disk calls; empty for none.</param>
+internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock, string callLog = "") : IDisposable
 {
     /// <summary>After this many consecutive steps in which the node never became idle, steps are cut short until it does again.</summary>
     private const int RestlessSteps = 8;
@@ -88,7 +89,7 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     {
         if (!ownsClock)
             return command;
-        var (keeper, hold) = (new Timekeeper(data.ForNode), HoldAtStart);
+        var (keeper, hold) = (new Timekeeper(data.ForNode, callLog), HoldAtStart);
         (Data, HoldAtStart) = (data, DiskHold.None);
         _keepers.Add(keeper);
         _keeper = keeper;

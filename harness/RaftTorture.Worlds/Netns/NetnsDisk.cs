@@ -15,6 +15,9 @@ internal sealed class NetnsDisk(IKernel kernel, string directory, int sizeMib = 
 
     public bool IsOwnFilesystem => true;
 
+    /// <inheritdoc cref="MountDisk.HasDefaultOptions"/>
+    public bool HasExt4Defaults { get; init; }
+
     /// <summary>The data directory of the node.</summary>
     public string DataDirectory => DataIn(directory);
 
@@ -35,7 +38,7 @@ internal sealed class NetnsDisk(IKernel kernel, string directory, int sizeMib = 
 
     public async Task<string> OpenAsync(CancellationToken cancellation)
     {
-        await kernel.AskAsync(new MountDisk(Disk.Device, MountPoint, Disk.Filesystem), cancellation);
+        await kernel.AskAsync(new MountDisk(Disk.Device, MountPoint, Disk.Filesystem) { HasDefaultOptions = HasExt4Defaults }, cancellation);
         await kernel.AskAsync(new MakeDirectory(DataDirectory), cancellation);
         return DataDirectory;
     }

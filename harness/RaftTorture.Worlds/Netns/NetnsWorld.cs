@@ -70,6 +70,7 @@ internal sealed class NetnsWorld : IWorld
             RunDirectory = runDirectory,
             HasOwnDisks = Has(FaultKind.Power) || Has(FaultKind.Disk) || PlannedStrikes.NeedsDisks(plan),
             DiskSizeMib = factory.DiskSizeMib,
+            HasExt4Defaults = plan.Ext4Defaults,
             CountsMemory = Has(FaultKind.Memory),
             IgnoredStopSignal = Signals.Parse(factory.Checks(plan).Operations.StopSignal) is { IsIgnored: true } stop ? stop : null,
             Faketime = abilities.Faketime,
@@ -236,7 +237,7 @@ internal sealed class NetnsWorld : IWorld
 
     private async Task<INodeDisk> MakeDiskAsync(string node, CancellationToken cancellation)
     {
-        var disk = new NetnsDisk(_kernel, DirectoryOf(node), _options.DiskSizeMib);
+        var disk = new NetnsDisk(_kernel, DirectoryOf(node), _options.DiskSizeMib) { HasExt4Defaults = _options.HasExt4Defaults };
         await disk.MakeAsync(cancellation);
         return disk;
     }
@@ -286,6 +287,9 @@ internal sealed record NetnsOptions
     public bool HasOwnDisks { get; init; }
 
     public int DiskSizeMib { get; init; } = Systems.SystemFactory.DefaultDiskSizeMib;
+
+    /// <inheritdoc cref="Plan.Ext4Defaults"/>
+    public bool HasExt4Defaults { get; init; }
 
     /// <summary>
     /// The nodes' stop signal if the harness itself ignores it, in which case nodes must not inherit that; otherwise null.

@@ -22,7 +22,7 @@ public sealed class TimekeeperTests
         Require.Programs("python3");
         Assume.That(Timekeeper.WhyMissing, Is.Null.Or.Not.Contain("x86-64"));
         _directory = new TemporaryDirectory();
-        _keeper = new Timekeeper(Path.Combine(_directory.Path, "disk"));
+        _keeper = new Timekeeper(Path.Combine(_directory.Path, "disk"), Path.Combine(_directory.Path, "calls"));
         Directory.CreateDirectory(Path.Combine(_directory.Path, "disk"));
     }
 
@@ -331,6 +331,37 @@ public sealed class TimekeeperTests
         Assert.That(_process!.WaitForExit(Limit), Is.True);
         Assert.That(_process.ExitCode, Is.EqualTo(code));
     }
+
+    [Test]
+    public void The_calls_that_change_the_data_are_logged_in_order_and_no_others()
+    {
+        Start("""
+            file = os.open('disk/a', os.O_CREAT | os.O_RDWR); os.write(file, b'12345'); os.fdatasync(file); os.ftruncate(file, 2)
+            os.rename('disk/a', 'disk/b\tc'); os.fsync(os.open('disk', os.O_RDONLY)); attempt(os.unlink, 'disk/missing')
+            os.write(os.open('disk/b\tc', os.O_CREAT | os.O_RDWR | os.O_TRUNC | os.O_DSYNC), b'1'); os.write(os.pipe()[1], b'1')
+            time.sleep(100)
+            """);
+
+        Assert.That(Calls(), Is.EqualTo([
+            "open a", "write a 5", "fdatasync a", "truncate a 2", "rename a b?c", "fsync .", "truncate b?c 0", "sync-write b?c 1",
+        ]));
+    }
+
+    [Test]
+    public void The_log_of_calls_has_the_faults_that_hit_them()
+    {
+        Start($"{OpenLog}; attempt(os.write, file, bytes(20000)); attempt(os.write, file, b'1'); attempt(os.fsync, file); time.sleep(100)");
+        _keeper.FailDisk(DiskFault.Full);
+        _keeper.HoldDisk(DiskHold.Flushes);
+        _keeper.Advance(100 * Second, Limit);
+
+        _keeper.FailDisk(DiskFault.IoError);
+
+        Assert.That(Calls(), Is.EqualTo(["open log", "write log 20000 short", "write log 1 ENOSPC", "fsync log EIO"]));
+    }
+
+    private IEnumerable<string> Calls() => DiskCallLog.Parse(File.ReadLines(Path.Combine(_directory.Path, "calls")), 0)
+        .Select(call => string.Join(' ', new[] { call.Name, call.File, call.NewName, $"{call.Bytes}", call.Fault }.Where(e => e != "")));
 
     private string[] Notes() => File.ReadAllLines(Path.Combine(_directory.Path, "notes"));
 

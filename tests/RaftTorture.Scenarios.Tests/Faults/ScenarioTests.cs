@@ -19,6 +19,10 @@ public sealed class ScenarioTests
 
     private static IEnumerable<string> Families => FamilyCatalog.All.Select(family => family.Name);
 
+    [Test]
+    public void A_shutdown_of_a_scenario_pauses_no_other_node() =>
+        Assert.That(((Fault.Shutdown)FaultText.Parse(["shutdown", "n1"])).Stalled.Length, Is.Zero);
+
     [TestCaseSource(nameof(Families))]
     public void Every_generated_fault_is_parsed_back_from_its_text(string name)
     {

@@ -35,7 +35,7 @@ public sealed partial class PowerCutStateTests
     [TestCase(Append, Torn, "a=100o+50_", "keeps its length, with zeros")]
     [TestCase("pwrite(f, b'n' * 50, 0)", Lost, "a=100o", "a write to 'a' was not fsynced")]
     [TestCase("pwrite(f, b'n' * 50, 0)", Torn, "a=100o", "a write to 'a' was not fsynced")]
-    [TestCase("write(open('b', O_CREAT | O_RDWR), b'n'); rename('b', 'a')", Torn, "a=", "noauto_da_alloc")]
+    [TestCase("write(open('b', O_CREAT | O_RDWR), b'n'); rename('b', 'a')", Torn, "a=", "the file is empty")]
     [TestCase("write(open('trace.ndjson', O_CREAT | O_RDWR), b't'); rename('a', 'b')", Lost, "a=100o trace.ndjson=1t", "the rename")]
     [TestCase(Append, Head, "a=100o+50_", "was not fsynced", Description = "one page cannot tear")]
     public async Task Only_fsynced_changes_are_certain_to_survive_a_power_cut(string change, PowerTail tail, string files, string? loss)

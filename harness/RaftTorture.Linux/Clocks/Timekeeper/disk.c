@@ -1,12 +1,12 @@
 /*
  * Disk calls: they wait until the harness lets them go on, or fail.
  *
- * A filter cannot tell a file from a socket, so each write stops here. It is looked at only while calls are held or fail.
+ * A filter cannot tell a file from a socket, so each write stops here.
  */
 #include <linux/aio_abi.h>
 #include "timekeeper.h"
 
-enum { F_GETFL = 3, O_APPEND = 02000, O_DSYNC = 010000, O_PATH = 010000000, MS_SYNC = 4, SEEK_CURRENT = 1 };
+enum { F_GETFL = 3, O_TRUNC = 01000, O_APPEND = 02000, O_DSYNC = 010000, O_PATH = 010000000, MS_SYNC = 4, SEEK_CURRENT = 1 };
 enum { SYNC_FLAGS = RWF_DSYNC | RWF_SYNC, PAGE_BYTES = 4096 };
 
 const struct named_call disk_calls[] = {
@@ -15,7 +15,7 @@ const struct named_call disk_calls[] = {
     {__NR_rename, "rename"}, {__NR_renameat, "rename"}, {__NR_renameat2, "rename"}, {__NR_unlink, "unlink"}, {__NR_unlinkat, "unlink"},
     {__NR_write, "write"}, {__NR_pwrite64, "write"}, {__NR_writev, "write"}, {__NR_pwritev, "write"}, {__NR_pwritev2, "write"},
     {__NR_open, "open"}, {__NR_openat, "open"}, {__NR_creat, "open"}, {__NR_mkdir, "mkdir"}, {__NR_mkdirat, "mkdir"},
-    {__NR_fallocate, "fallocate"},
+    {__NR_fallocate, "fallocate"}, {__NR_ftruncate, "ftruncate"},
 };
 const int disk_call_count = COUNT(disk_calls);
 
@@ -63,11 +63,17 @@ static int find_named_path(const struct thread *t, int directory, i64 address, c
     return exists;
 }
 
-/* The trace is evidence for the harness. */
-static int is_data(const char *path) {
+/* Returns a path relative to the data directory, or null if it is not in there. The trace is evidence for the harness, and no data. */
+static const char *name_in_data(const char *path) {
     const char *rest = data;
     while (*rest && *path == *rest) path++, rest++;
-    return *data && !*rest && *path == '/' && !starts_with(path, "/trace.ndjson");
+    if (!*data || *rest || starts_with(path, "/trace.ndjson")) return 0;
+    return *path == '/' ? path + 1 : *path ? 0 : ".";
+}
+
+static int is_data(const char *path) {
+    const char *name = name_in_data(path);
+    return name && (name[0] != '.' || name[1]);
 }
 
 struct open_file { i64 is_regular, flags, position, length; };
@@ -125,6 +131,8 @@ static enum disk_kind classify(const struct thread *t, const registers *r, char 
         return find_named_path(t, r->arg0, r->arg1, path) ? NO_DISK_CALL : ALLOCATION;
     case __NR_fallocate:
         return find_open_path(t, r->arg0, path), (int)r->arg1 & ~KEEP_SIZE ? NO_DISK_CALL : ALLOCATION;
+    case __NR_ftruncate: /* It is only logged. */
+        return find_open_path(t, r->arg0, path), NO_DISK_CALL;
     case __NR_io_submit:
         return classify_submission(t, r, path);
     default:
@@ -137,6 +145,34 @@ static void describe(const struct thread *t, const registers *r, struct disk_cal
     call->thread = t->id, call->address = r->arg0, call->follows_write = has_written;
     for (int n = 0; n < disk_call_count; n++)
         if (disk_calls[n].number == r->number) append(call->name, disk_calls[n].name);
+}
+
+/* --- The log --- */
+
+/* Returns whether the file of a rename or an unlink exists, and finds the new name of a rename. */
+static int find_new_name(const struct thread *t, const registers *r, char *path) {
+    int has_directories = r->number != __NR_rename && r->number != __NR_unlink;
+    int exists = find_named_path(t, has_directories ? (int)r->arg0 : AT_FDCWD, has_directories ? r->arg1 : r->arg0, path);
+    *path = 0;
+    if (r->number == __NR_rename) find_named_path(t, AT_FDCWD, r->arg1, path);
+    if (r->number == __NR_renameat || r->number == __NR_renameat2) find_named_path(t, r->arg2, r->arg3, path);
+    return exists;
+}
+
+static int truncates(const registers *r) {
+    return r->number == __NR_ftruncate || r->number == __NR_creat || (r->number == __NR_open && r->arg1 & O_TRUNC)
+        || (r->number == __NR_openat && r->arg2 & O_TRUNC);
+}
+
+static void add_to_log(const struct thread *t, const registers *r, const struct disk_call *call, const char *fault) {
+    char renamed[PATH_BYTES];
+    const char *file = call->kind == FLUSH && !*call->path ? "" : name_in_data(call->path);
+    *renamed = 0;
+    if (!logs_calls() || !file || !(call->kind || truncates(r)) || (call->kind == NAME && !find_new_name(t, r, renamed))) return;
+    i64 bytes = r->number == __NR_write || r->number == __NR_pwrite64 ? (i64)r->arg2
+        : r->number == __NR_ftruncate ? (i64)r->arg1 : call->kind ? -1 : 0;
+    const char *name = !call->kind ? "truncate" : call->kind == SYNC_WRITE ? "sync-write" : call->name;
+    log_call(name, bytes, fault, file, name_in_data(renamed) ?: renamed);
 }
 
 /* --- Faults --- */
@@ -206,10 +242,13 @@ static void end_flush(struct thread *t, registers *r) {
 }
 
 static void let_pass(struct thread *t, registers *r, const struct disk_call *call) {
-    if (disk_hold == FLUSHES && call->kind == ASYNC_FLUSH && is_nonblocking_submission(t, r))
-        has_refused_submission = 1, skip_call(t, r, -EAGAIN);
+    registers asked = *r;
+    int is_refused = disk_hold == FLUSHES && call->kind == ASYNC_FLUSH && is_nonblocking_submission(t, r);
+    if (is_refused) has_refused_submission = 1, skip_call(t, r, -EAGAIN);
     if (has_writeback_errors && reports_writeback_errors(r, call->kind)) t->on_return = end_flush;
-    if (apply_fault(t, r, call) && !report.failed.kind) report.failed = *call;
+    int is_hit = apply_fault(t, r, call);
+    if (is_hit && !report.failed.kind) report.failed = *call;
+    if (!is_refused) add_to_log(t, &asked, call, !is_hit ? "" : t->on_return == end_short_write ? "short" : "ENOSPC");
     has_written |= call->kind == WRITE;
 }
 
@@ -228,7 +267,6 @@ static int must_wait(const struct thread *t, const registers *r, enum disk_kind 
 
 void begin_disk_call(struct thread *t, registers *r) {
     struct disk_call call;
-    if (!disk_hold && !disk_fault && !has_writeback_errors) return;
     describe(t, r, &call);
     if (!(t->is_held = must_wait(t, r, call.kind))) let_pass(t, r, &call);
 }
@@ -249,7 +287,7 @@ static void release(struct thread *t, int fails) {
     describe(t, &r, &call);
     has_written &= call.kind == WRITEBACK;
     if (fails && is_fsync(&r)) spread_writeback_error(t, r.arg0);
-    if (fails) report.failed = call, skip_call(t, &r, -EIO);
+    if (fails) report.failed = call, add_to_log(t, &r, &call, "EIO"), skip_call(t, &r, -EIO);
     else let_pass(t, &r, &call);
     resume(t, 0);
 }

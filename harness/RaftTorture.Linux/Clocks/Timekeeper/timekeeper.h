@@ -141,6 +141,12 @@ extern int has_writeback_errors;
 void spread_writeback_error(const struct thread *caller, int file);
 int take_writeback_error(const struct thread *t, int file);
 
+/* --- calllog.c: the log of the calls that change the node's data --- */
+
+void start_call_log(const char *path);
+int logs_calls(void);
+void log_call(const char *name, i64 bytes, const char *fault, const char *file, const char *new_name);
+
 /* --- disk.c: disk calls, which can be held and can fail --- */
 
 /* These three are DiskHold, DiskCallKind and DiskFault in C#, which describe them. */

@@ -1,0 +1,72 @@
+using RaftTorture.Campaigns;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Engine.Campaigns;
+using RaftTorture.Lockstep;
+using RaftTorture.Reporting.Campaigns;
+using RaftTorture.Reporting.Findings;
+using RaftTorture.Reporting.Rules;
+using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Engine.Artifacts;
+
+/// <summary>Writes each finding as Markdown into the folder <c>findings</c>, with the evidence from the files of its test.</summary>
+public static class FindingFiles
+{
+    /// <summary>Writes the failures of one run or one lockstep test. A sweep writes its own.</summary>
+    /// <returns>The path of the folder; null if there is none.</returns>
+    public static string? Save(RunDirectory directory, RunRecord record, Action<string> warn)
+    {
+        if (record.Verdict.Validity == Validity.Invalid && SweepRow.AllIn(record.Verdict) is [])
+        {
+            var failures = record.Plan.Traits().IsStepped ? Occurrences.FromTrial(record) : Occurrences.FromRun(record, "", ".");
+            Save(directory.Path, record.Plan.System, failures.Select(seen => (seen, seen.Repeat)), warn, record);
+        }
+
+        var folder = Path.Combine(directory.Path, FindingMarkdown.Folder);
+        return Directory.Exists(folder) ? folder : null;
+    }
+
+    /// <param name="directory">The directory of the report, to which those of the tests are relative.</param>
+    /// <param name="findings">Each failure with the command that reproduces it. Of those with one id, the first is written.</param>
+    /// <param name="warn">Receives a line for each file that cannot be read or written, which does not affect the verdict.</param>
+    /// <param name="record">The test of all findings, if it is loaded already.</param>
+    internal static void Save(
+        string directory, string system, IEnumerable<(Occurrence Seen, string Command)> findings, Action<string> warn,
+        RunRecord? record = null)
+    {
+        var folder = Path.Combine(directory, FindingMarkdown.Folder);
+        try
+        {
+            // A resumed validation may have found the trigger of a finding, which changes its id.
+            foreach (var outdated in Directory.Exists(folder) ? Directory.GetFiles(folder, "*.md") : [])
+                File.Delete(outdated);
+            foreach (var (seen, command) in findings.DistinctBy(each => each.Seen.Id))
+            {
+                var text = FindingMarkdown.Render(seen, system, command, Load(Path.Combine(directory, seen.Directory), seen, record));
+                Directory.CreateDirectory(folder);
+                AtomicFile.Write(Path.Combine(directory, FindingMarkdown.PathOf(seen.Id)), text);
+            }
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            warn(refused.Message);
+        }
+    }
+
+    private static FailedTest? Load(string path, Occurrence seen, RunRecord? known)
+    {
+        if ((known ?? CampaignOutput.TryLoad(path)) is not { Verdict.Validity: Validity.Invalid, ClockStartNs: { } startNs } record)
+            return null;
+        var directory = RunDirectory.Open(path);
+        var lines = NodeLogs.Read(directory, record.Plan.Nodes, startNs);
+        return new(seen, record)
+        {
+            Log = [.. lines.Select(line => line with { Text = line.Text.Replace($"{directory.Path}/", "") })],
+            DiskCalls = record.Plan.Nodes.ToDictionary(node => node, ReadCalls),
+        };
+
+        LoggedDiskCall[] ReadCalls(string node) =>
+            DiskCallLog.PathOf(path, node) is var file && File.Exists(file) ? [.. DiskCallLog.Parse(File.ReadLines(file), startNs)] : [];
+    }
+}

@@ -1,0 +1,153 @@
+using RaftTorture.Campaigns;
+using RaftTorture.Lockstep;
+using RaftTorture.Reporting.Campaigns;
+using RaftTorture.Reporting.Findings;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Nodes;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Reporting.Tests;
+
+/// <summary>The Markdown of a finding, which must stand without the tool.</summary>
+public class FindingMarkdownTests
+{
+    private const long Second = 1_000_000_000;
+
+    [TestCase("write a; fsync a", "")]
+    [TestCase("write a; write b; fsync a", "1")]
+    [TestCase("write a; fsync a EIO; fsync a", "0")]
+    [TestCase("write a ENOSPC", "")]
+    [TestCase("write a; rename a d/b; fsync d/b; fsync d", "")]
+    [TestCase("write a; fsync a; rename a d/b; fsync d/b; fsync .", "2")]
+    [TestCase("write a; rename a b; fsync .", "0")]
+    [TestCase("open d/a", "0")]
+    [TestCase("open d/a; fsync d", "")]
+    [TestCase("open a; write a; unlink a", "")]
+    [TestCase("unlink a; sync-write b", "0")]
+    [TestCase("write a; unlink b; sync", "")]
+    public void A_call_is_durable_only_after_an_fsync_of_its_file_or_directory(string calls, string marked) =>
+        Assert.That(string.Join(' ', Durability.FindUnsynced(Calls(calls), [100 * Second]).Keys.Order()), Is.EqualTo(marked));
+
+    [Test]
+    public void No_call_is_marked_without_a_power_cut() => Assert.That(Durability.FindUnsynced(Calls("write a; rename a b"), []), Is.Empty);
+
+    [Test]
+    public void The_disk_calls_end_at_the_power_cut_and_say_which_one_it_has_undone()
+    {
+        var test = Failed(Calls("write debug.log; write a; write a; fsync a; rename a b; unlink c"));
+
+        Assert.That(DiskCallListing.Lines(test, "n1"), Is.EqualTo([
+            "step 1    write a, 20 B in 2 calls",
+            "step 1    fsync a",
+            "step 1    rename a -> b  <== NOT DURABLE, AND LOST: no fsync of the data directory followed",
+            "step 1    unlink c  (not durable: no fsync of the data directory followed)",
+            "step 2    ===== POWER CUT =====",
+        ]));
+        Assert.That(DiskCallListing.Lines(test, "n2"), Is.Empty);
+    }
+
+    [Test]
+    public void A_lost_call_is_listed_however_many_calls_follow_it()
+    {
+        var lines = DiskCallListing.Lines(Failed(Calls($"rename a b{string.Concat(Enumerable.Repeat("; write w; fsync w", 200))}")), "n1");
+
+        Assert.That(lines, Has.Count.LessThan(30).And.One.Contains("rename a -> b").And.One.Contains("384 more"));
+    }
+
+    [Test]
+    public void The_Markdown_has_the_contradiction_and_nothing_from_earlier_tests()
+    {
+        var test = Failed(Calls("rename a b"), new("n1", 1, Second, "earlier line"), new("n1", 2, 11 * Second, "installs a snapshot"));
+
+        var text = FindingMarkdown.Render(Occurrences.FromTrial(test.Record).Single(), "dir/my-raft.yaml", "repeat it", test);
+
+        Assert.That(test.Timeline.SkipLast(1), Is.EqualTo(["Committed.", "Power cut.", "Read."]));
+        Assert.That(text, Does.Contain("| 0 | n2 | write 1 | step 1 | step 1 |"));
+        Assert.That(text, Does.Contain("| 1 | n1 | **read → null** (impossible) | step 3"));
+        Assert.That(text, Does.Contain("step 1    installs a snapshot").And.Contain("1.2.3").And.Contain("serve --id 1"));
+        Assert.That(text, Does.Not.Contain("earlier line").And.Not.Contain("Earlier test.").And.Not.Contain("earlier episode"));
+    }
+
+    [Test]
+    public void A_rare_line_and_an_error_are_chosen_from_a_log_of_routine_lines()
+    {
+        var routine = Enumerable.Range(0, 300).Select(n => $"tick {(char)('g' + (n % 15))}{(char)('g' + (n % 2))}");
+        var lines = routine.Prepend("restores a backup").Concat(["ERROR no entry 1", "ERROR no entry 2", "ERROR no entry 3"]);
+
+        var chosen = RelevantLines.Of(Failed([], [.. lines.Select((text, n) => new LogLine("n1", n + 1, 11 * Second, text))]), "n1");
+
+        Assert.That(chosen, Has.Count.EqualTo(20).And.One.Contains("restores a backup").And.One.Contains("ERROR no entry"));
+    }
+
+    [TestCase("serve --password hunter2 --id 1", "serve --password '(omitted)' --id 1")]
+    [TestCase("serve --auth-token=hunter2 --id=1", "serve '--auth-token=(omitted)' --id=1")]
+    [TestCase("UNSEAL_KEY=hunter2 MODE=a serve", "'UNSEAL_KEY=(omitted)' MODE=a serve")]
+    [TestCase("serve --join http://me:hunter2@n2", "serve --join 'http://(omitted)'")]
+    [TestCase("serve --no-auth --data /store/run/nodes/n1", "serve --no-auth --data nodes/n1")]
+    [Platform(Exclude = "Win", Reason = "the paths are those of Unix")]
+    public void A_command_line_is_stored_without_its_secrets(string command, string stored) =>
+        Assert.That(NodeCommand.ToEntry("n1", command.Split(' '), "/store/run").Value, Is.EqualTo(stored));
+
+    [Test]
+    public void Text_from_a_node_cannot_leave_its_code_block_or_reveal_a_token()
+    {
+        var test = Failed([], new("n1", 1, 11 * Second, "``` <img src=x>"), new("n1", 2, 11 * Second, "root token: hunter2"));
+
+        var text = FindingMarkdown.Render(Occurrences.FromTrial(test.Record).Single(), "<b>.yaml", "repeat it", test);
+
+        Assert.That(text, Does.Contain("````\nstep 1    ``` <img src=x>").And.Not.Contain("hunter2").And.Not.Contain("<b>"));
+    }
+
+    [Test]
+    public void A_finding_whose_files_are_gone_still_has_its_timeline_and_command()
+    {
+        var seen = Occurrence.At("", "", "") with { Id = "a", Title = "Lost", Story = ["First.", "Finding: lost."], Log = ["panic"] };
+
+        Assert.That(FindingMarkdown.Render(seen, "etcd", "repeat it", test: null),
+            Does.Contain("1. First.\n2. Finding: lost.").And.Contain("```\npanic\n```").And.Contain("```sh\nrepeat it\n```"));
+    }
+
+    [Test]
+    public void A_write_that_was_applied_twice_is_reported_before_the_rejected_cas_that_it_explains()
+    {
+        var run = new ScriptedRun().Write("n1", "a", 1, at: 1).Miss("n2", "a", 1, 2, at: 2).Read("n1", "a", 2, at: 3)
+            .Write("n2", "b", 1, at: 2, took: 5).Read("n1", "b", 1, at: 3).Write("n1", "b", 2, at: 4).Read("n1", "b", 1, at: 8).Recorded();
+
+        var seen = Occurrences.FromTrial(run with { Moves = [new(MoveKind.Scenario)] }).Single();
+
+        Assert.That((seen.Id, seen.Title), Is.EqualTo(("failed-write-applied", "Write applied twice")));
+        Assert.That(seen.Story[^1], Does.StartWith("Finding: key b"));
+    }
+
+    /// <summary>A cluster's second test, from 10 s on: a write, a power cut of n1 that undoes a rename, and a stale read.</summary>
+    private static FailedTest Failed(LoggedDiskCall[] calls, params LogLine[] log)
+    {
+        var cut = new Receipt(FaultKind.Power, "", "", false, true, "the rename of 'a' to 'b' was not fsynced", 13 * Second, 13 * Second);
+        var record = new ScriptedRun().Write("n2", "x", 1, at: 11).Read("n1", "x", null, at: 15).Recorded() with
+        {
+            Receipts = [cut with { Nodes = ["n1"] }],
+            Environment = [new(RunRecord.SystemVersion, "1.2.3"), NodeCommand.ToEntry("n1", ["serve", "--id", "1"], ".")],
+            Moves =
+            [
+                new(MoveKind.Scenario), Say("Earlier test.", 2), new(MoveKind.Scenario) { TimeNs = 10 * Second },
+                Say("Committed.", 12), Say("Power cut.", 14), Say("Read.", 16),
+            ],
+        };
+        var byNode = new Dictionary<string, LoggedDiskCall[]> { ["n1"] = calls };
+        return new(Occurrences.FromTrial(record).Single(), record) { Log = log, DiskCalls = byNode };
+
+        static LockstepMove Say(string sentence, int seconds) => new(MoveKind.Sentence) { Text = sentence, TimeNs = seconds * Second };
+    }
+
+    /// <summary>Parses calls such as "write a ENOSPC; rename a b", all shortly after 11 s.</summary>
+    private static LoggedDiskCall[] Calls(string calls) =>
+    [
+        .. calls.Split("; ").Select(call => call.Split(' ').Concat(["", ""]).ToArray()).Select((words, n) =>
+            new LoggedDiskCall((11 * Second) + n, words[0], words[1])
+            {
+                Bytes = words[0] == "write" ? 10 : null,
+                NewName = words[0] == "rename" ? words[2] : "",
+                Fault = words[0] == "rename" ? "" : words[2],
+            }),
+    ];
+}
