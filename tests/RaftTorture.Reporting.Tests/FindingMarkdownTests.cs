@@ -111,12 +111,22 @@ public class FindingMarkdownTests
     public void A_write_that_was_applied_twice_is_reported_before_the_rejected_cas_that_it_explains()
     {
         var run = new ScriptedRun().Write("n1", "a", 1, at: 1).Miss("n2", "a", 1, 2, at: 2).Read("n1", "a", 2, at: 3)
-            .Write("n2", "b", 1, at: 2, took: 5).Read("n1", "b", 1, at: 3).Write("n1", "b", 2, at: 4).Read("n1", "b", 1, at: 8).Recorded();
+            .Write("n2", "b", 1, at: 2, took: 5).Read("n1", "b", 1, at: 3).Write("n1", "b", 2, at: 4)
+            .Read("n1", "b", 1, at: 8).Read("n2", "b", 1, at: 9).Read("n3", "b", 1, at: 10).Recorded();
 
         var seen = Occurrences.FromTrial(run with { Moves = [new(MoveKind.Scenario)] }).Single();
 
         Assert.That((seen.Id, seen.Title), Is.EqualTo(("failed-write-applied", "Write applied twice")));
         Assert.That(seen.Story[^1], Does.StartWith("Finding: key b"));
+    }
+
+    [TestCase(2, "Write applied twice")]
+    [TestCase(null, "Write applied although it was reported as failed")]
+    public void A_cas_that_is_rejected_because_of_its_own_new_value_was_applied_twice(int? saw, string title)
+    {
+        var run = new ScriptedRun().Write("n1", "a", 1, at: 1).Miss("n2", "a", 1, 2, at: 2, saw).Read("n1", "a", 2, at: 3).Recorded();
+
+        Assert.That(Occurrences.FromTrial(run with { Moves = [new(MoveKind.Scenario)] }).Single().Title, Is.EqualTo(title));
     }
 
     /// <summary>A cluster's second test, from 10 s on: a write, a power cut of n1 that undoes a rename, and a stale read.</summary>

@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Rules;
@@ -53,13 +54,18 @@ internal static class FindingTitle
     public static string SymptomOf(Verdict part, Violation? violation) => violation?.Class switch
     {
         null => Symptoms.Find(part).Title,
-        _ when TrialFailure.ShowsSecondApply(violation) => "Write applied twice",
+        _ when IsSecondApply(violation) => "Write applied twice",
         ViolationClass.LostWrite => "Acknowledged write lost",
         ViolationClass.StaleRead or ViolationClass.Inversion => "Stale read",
         ViolationClass.AbortedRead => "Write applied although it was reported as failed",
         ViolationClass.Unexplained => "No order of the operations explains the responses",
         { } kind => Capitalized(ViolationWords.Meaning(kind)),
     };
+
+    /// <summary>Whether a write was applied twice. A compare-and-set shows that if it is rejected because of its own new value.</summary>
+    public static bool IsSecondApply(Violation violation) => TrialFailure.ShowsSecondApply(violation)
+        || (violation is { Class: ViolationClass.AbortedRead, FirstImpossible: { Error: HistoryEvent.CasMiss } cas }
+            && cas.Value is Value.Items { Content: [_, var written] } && written == cas.Observed);
 
     /// <summary>A sentence for each of the nearest tests that pass.</summary>
     public static IEnumerable<string> PassingTests(TriggerEvidence? trigger) =>

@@ -1,6 +1,7 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Results;
 using RaftTorture.Lockstep;
+using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 
@@ -49,7 +50,7 @@ internal static class FindingAssumptions
     }
 
     private static string Promise(Violation violation) =>
-        TrialFailure.ShowsSecondApply(violation) ? "A write takes effect at most once, if the client sends it once."
+        FindingTitle.IsSecondApply(violation) ? "A write takes effect at most once, if the client sends it once."
         : violation.Class == ViolationClass.AbortedRead ? "A write that is reported as failed takes no effect."
         : violation.RulesOut is { } level ? $"Transactions are isolated. This history rules out {level}."
         : "Operations are linearizable: each takes effect at one moment between its request and its response. So a read sees every write "

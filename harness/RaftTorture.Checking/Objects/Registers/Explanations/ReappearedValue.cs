@@ -140,6 +140,8 @@ internal sealed class ReappearedValue
         { IsUnknown: true, F: var f } => $"is back, as if its {f}, whose outcome is unknown, had taken effect twice",
         { IsOk: true } writer when writer.Expected() is { } expected && expected == Newest =>
             $"is back, as if the cas {writer.Argument.Shown()} had taken effect twice",
+        { IsOk: true, F: RegisterHistory.WriteF } writer when writer.CompletedAt > _newest.CompletedAt =>
+            "is back, as if its write, which was still open then, had taken effect twice",
         _ => null,
     };
 }
