@@ -134,6 +134,7 @@ internal sealed class Runner : IDisposable
         {
             CanPause = cluster.WhyUnsupported(FaultKind.Pause) is null,
             IsLeaderInferred = cluster.InfersLeader,
+            IsCreatedByCommand = cluster.IsCreatedByCommand,
             MissingKinds = OperationTest.Find(plan.Operation)?.OptionalKinds.RemoveAll(kind => cluster.WhyUnsupported(kind) is null) ?? [],
             Witnesses = directory.ReadChecks()?.Witnesses ?? [],
         };

@@ -46,6 +46,9 @@ public interface ISystem
     /// <inheritdoc cref="ICluster.ReportsFollowerTerms"/>
     internal bool ReportsFollowerTerms => true;
 
+    /// <inheritdoc cref="ICluster.IsCreatedByCommand"/>
+    internal bool IsCreatedByCommand => false;
+
     /// <summary>Whether the harness may send operations of its own to find out who leads.</summary>
     internal bool MayInferLeader => false;
 

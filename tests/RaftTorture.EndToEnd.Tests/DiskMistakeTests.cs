@@ -48,7 +48,7 @@ public class DiskMistakeTests : SweepFixture
 
         Assert.That(exitCode, Is.EqualTo(code), output + error);
         var findings = Directory.GetFiles(run.RunDirectory, "*.md", SearchOption.AllDirectories).Where(file => file.Contains("/findings/"));
-        Assert.That(findings.Select(File.ReadAllText), Has.Exactly(code).Contains("write id.new, 1 B  "));
+        Assert.That(findings.Select(File.ReadAllText), Has.Exactly(code).Contains("write id.new, 1 B  <== NOT DURABLE, AND LOST"));
     }
 
     [Test]

@@ -58,13 +58,15 @@ public class OperationTests : SweepFixture
         return AssertAsync($"{With(system, "environment: {VERSION: '{version:1}'}")}@1,2", "upgrade", expected);
     }
 
-    [Test]
-    public Task The_first_node_must_not_found_a_second_cluster_with_an_empty_disk()
+    [TestCase("", "warning empty-disk")]
+    [TestCase("after-start: {first: ['true']}", "")]
+    public Task The_first_node_must_not_found_a_second_cluster_and_is_not_wiped_if_a_command_creates_it(string field, string expected)
     {
         // From its second start on, n1 has no peers if its disk is empty.
         var founds = "arguments.name == 'n1' and not os.path.exists('raft.jsonl') and os.path.exists('FOLDER/started') and peers.clear(); "
             + "arguments.name == 'n1' and open('FOLDER/started', 'w')";
-        return AssertAsync(TinyRaft(LeadsAlone, AtStart(founds.Replace("FOLDER", Folder))), "empty-disk", "warning empty-disk");
+        var leadsWithoutPeers = (LeadsAlone.Item1, $"{LeadsAlone.Item1} if peers else None\n        if not peers: {LeadsAlone.Item2}");
+        return AssertAsync(With(TinyRaft(leadsWithoutPeers, AtStart(founds.Replace("FOLDER", Folder))), field), "empty-disk", expected);
     }
 
     [Test]

@@ -151,7 +151,7 @@ public sealed class VendorClusterTests
         var project = Directory.CreateTempSubdirectory("raft-torture-project-");
         try
         {
-            var script = $"[/bin/sh, -c, 'trap \"exit 139\" {signal}; /entrypoint \"$@\" & wait', sh";
+            var script = $"[/bin/sh, -c, 'trap \"\" INT; trap \"exit 139\" {signal}; /entrypoint \"$@\" & wait', sh";
             var target = Path.Combine(project.FullName, "target.yaml");
             File.WriteAllText(target, File.ReadAllText(Target(file)).Replace("{version}", _image)
                 .Replace("arguments: [", $"command: {script}, ") + "fail-on: [slow-shutdown]");

@@ -149,6 +149,25 @@ internal sealed class ScaleTests
     public void An_episode_of_scale_is_refused_with_faults_that_it_cannot_have_or_on_a_shared_cluster(params string[] episodes) =>
         Assert.That(Episode.Problems(new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"], Episodes = [.. episodes] }), Has.One.Items);
 
+    [TestCase(0.1, true)]
+    [TestCase(3, false)]
+    public void A_test_of_scale_without_a_result_is_repeated_at_once_only_if_starts_are_cheap(double startSeconds, bool isRepeated)
+    {
+        ActivityTally[] tallies = [.. Activity.Select(["catch-up/behind", "uptime/idle"]).Select(each => new ActivityTally(each, Untried))];
+        var order = new EpisodeOrder([.. tallies], new(1));
+        var slot = new EpisodeSlot(3, new SystemProfile { Cost = new(startSeconds, 0.001) }, Abilities: null, Running: []);
+        var first = order.Choose(slot)!;
+        var tally = tallies.Single(each => each.Activity == first.Activity);
+
+        tally.Take(first);
+        tally.End(first, new(first, "the setup failed"), elapsedNs: 100_000_000_000, slot.Profile);
+        order.Note(first, hasFailed: false, elapsedNs: 100_000_000_000);
+
+        Assert.That((first.Activity.TestsScale, order.Choose(slot)!.Activity.TestsScale), Is.EqualTo((true, isRepeated)));
+    }
+
+    private static HashSet<string> Untried => [];
+
     private static string Warnings(IEnumerable<TrialOutcome> outcomes) =>
         string.Join(' ', outcomes.OfType<TrialOutcome.Warned>().Select(each => each.Check).Distinct());
 

@@ -59,7 +59,10 @@ internal sealed record PlaceWitness(string Path, int Bytes) : KernelRequest<Witn
         Directory.CreateDirectory(directory);
         File.Delete(System.IO.Path.Combine(directory, Unflushed)); // A file that survived an earlier power cut would be misleading.
         var unflushed = RandomNumberGenerator.GetBytes(Bytes);
-        File.WriteAllBytes(System.IO.Path.Combine(directory, Unflushed), unflushed);
+
+        // It must not be truncated, because ext4 by default writes a truncated file back when it is closed.
+        using var file = File.OpenHandle(System.IO.Path.Combine(directory, Unflushed), FileMode.CreateNew, FileAccess.Write);
+        RandomAccess.Write(file, unflushed, 0);
         return new WitnessReading(flushed, WitnessReading.HashOf(unflushed), Bytes);
     }
 }

@@ -15,8 +15,10 @@ internal static class DiskCallListing
     /// <returns>Empty if the node had no crash and no disk error in the test, or made no call.</returns>
     public static IReadOnlyList<string> Lines(FailedTest test, string node)
     {
+        // A power cut may undo a call from before the test, such as one of the node's first start.
         var all = RowsOf(test, node);
-        var rows = all.FindAll(row => row.TimeNs >= test.StartNs);
+        var startNs = Math.Min(test.StartNs, all.Find(row => row.IsLost)?.TimeNs ?? long.MaxValue);
+        var rows = all.FindAll(row => row.TimeNs >= test.StartNs || (row.TimeNs >= startNs && row.Call is { Fault: "" }));
         if (!all.Exists(row => row.Call is not null) || !rows.Exists(row => row.Call is null or { Fault: not "" }))
             return [];
 
@@ -49,20 +51,21 @@ internal static class DiskCallListing
         var cuts = crashes.FindAll(crash => crash.Kind == FaultKind.Power);
         var calls = WithoutDebugLogs(test.DiskCalls.GetValueOrDefault(node) ?? [], cuts).FindAll(call => call.TimeNs <= test.EndNs);
         var marks = Durability.FindUnsynced(calls, cuts.Select(cut => cut.EndNs));
-        var rows = calls.Select((call, n) => marks.TryGetValue(n, out var why)
-            ? new Row(call.TimeNs, call, why) { IsLost = WasLost(call, cuts.First(cut => cut.EndNs >= call.TimeNs)) }
+        var rows = calls.Select((call, n) => marks.TryGetValue(n, out var mark) && cuts.First(e => e.EndNs >= call.TimeNs) is var cut
+            ? new Row(call.TimeNs, call, mark.Why) { IsLost = cut.StartNs >= test.StartNs && WasLost(call, mark.File, cut) }
             : new Row(call.TimeNs, call, ""));
         var ends = crashes.Select(crash => new Row(crash.EndNs, null, crash.Kind == FaultKind.Power ? "POWER CUT" : "KILL -9"));
         return Fold(rows.Concat(ends).OrderBy(row => row.TimeNs), test);
     }
 
     /// <summary>Whether the comparison of the node's files before and after a power cut has named this change.</summary>
-    private static bool WasLost(LoggedDiskCall call, Receipt cut) => call.Name switch
+    private static bool WasLost(LoggedDiskCall call, string written, Receipt cut) => call.Name switch
     {
         "rename" => Names(cut, "rename of", call.File) || Names(cut, "creation of", call.NewName),
         "unlink" => Names(cut, "unlink of", call.File),
-        "truncate" => Names(cut, "truncation of", call.File),
-        _ => Names(cut, "creation of", call.File) || (call.Name == "write" && Names(cut, "write to", call.File)),
+        "truncate" => Names(cut, "truncation of", written),
+        "write" => Names(cut, "write to", written) || Names(cut, "creation of", written),
+        _ => Names(cut, "creation of", call.File),
     };
 
     private static bool Names(Receipt cut, string change, string file) => cut.Evidence.Contains($"{change} '{file}'");

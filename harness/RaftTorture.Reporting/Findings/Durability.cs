@@ -9,7 +9,7 @@ namespace RaftTorture.Reporting.Findings;
 /// </remarks>
 internal sealed class Durability
 {
-    private readonly Dictionary<int, string> _marks = [];
+    private readonly Dictionary<int, (string Why, string File)> _marks = [];
 
     /// <summary>The indexes of the calls that still wait for an fsync, by the file or directory that needs it.</summary>
     private readonly Dictionary<string, List<int>> _writes = [], _names = [];
@@ -18,13 +18,13 @@ internal sealed class Durability
     private readonly Dictionary<string, int> _creations = [];
 
     /// <summary>The writes whose fsync has failed. A later fsync does not store them.</summary>
-    private readonly List<int> _dropped = [];
+    private readonly List<(string File, int Index)> _dropped = [];
 
-    /// <returns>Why a call was not durable, by its index.</returns>
-    public static Dictionary<int, string> FindUnsynced(IReadOnlyList<LoggedDiskCall> calls, IEnumerable<long> powerCutsNs)
+    /// <returns>By the index of a call: why it was not durable, and the last name of the file that it has written, if any.</returns>
+    public static Dictionary<int, (string Why, string File)> FindUnsynced(IReadOnlyList<LoggedDiskCall> calls, IEnumerable<long> cutsNs)
     {
         var (state, next) = (new Durability(), 0);
-        foreach (var cutNs in powerCutsNs.Order())
+        foreach (var cutNs in cutsNs.Order())
         {
             for (; next < calls.Count && calls[next].TimeNs <= cutNs; next++)
                 state.Add(calls[next], next);
@@ -47,7 +47,7 @@ internal sealed class Durability
         switch (call)
         {
             case { Name: "fsync" or "fdatasync", Fault: not "" }:
-                _dropped.AddRange(Pending(_writes, call.File));
+                _dropped.AddRange(Pending(_writes, call.File).Select(write => (call.File, write)));
                 _writes.Remove(call.File);
                 break;
             case { Fault: not ("" or "short") }:
@@ -92,14 +92,14 @@ internal sealed class Durability
 
     private void CutPower()
     {
-        foreach (var index in _writes.Values.SelectMany(indexes => indexes))
-            _marks[index] = "no fsync of the file followed";
+        foreach (var (file, index) in _writes.SelectMany(each => each.Value.Select(index => (each.Key, index))))
+            _marks[index] = ("no fsync of the file followed", file);
         foreach (var (directory, index) in _names.SelectMany(each => each.Value.Select(index => (each.Key, index))))
-            _marks[index] = WithoutFsyncOf(directory);
+            _marks[index] = (WithoutFsyncOf(directory), "");
         foreach (var (file, index) in _creations)
-            _marks[index] = WithoutFsyncOf(DirectoryOf(file));
-        foreach (var index in _dropped)
-            _marks[index] = "its fsync failed";
+            _marks[index] = (WithoutFsyncOf(DirectoryOf(file)), "");
+        foreach (var (file, index) in _dropped)
+            _marks[index] = ("its fsync failed", file);
         _dropped.Clear();
         Forget();
     }

@@ -174,6 +174,8 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
     public TimeSpan ReadyPatience => target.Ready.Within;
 
+    public bool IsCreatedByCommand => !target.FirstStarted.IsEmpty;
+
     public bool StartsInOrder => target.StartsInOrder;
 
     public bool IsDurable => target.IsDurable;

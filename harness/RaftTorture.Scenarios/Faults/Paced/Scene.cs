@@ -213,6 +213,9 @@ public sealed record ClusterTraits(bool ReportsLeader, int? Voters = null)
     /// <summary>Whether the leader is only inferred from responses. Faults then target it, but no time limit is shortened.</summary>
     public bool IsLeaderInferred { get; init; }
 
+    /// <summary>Whether a command creates the cluster once, instead of its first node.</summary>
+    internal bool IsCreatedByCommand { get; init; }
+
     /// <summary>The faults that an operation test would use, but that the machine or the system lacks.</summary>
     internal ImmutableArray<FaultKind> MissingKinds { get; init; } = [];
 
