@@ -149,21 +149,21 @@ internal sealed class ScaleTests
     public void An_episode_of_scale_is_refused_with_faults_that_it_cannot_have_or_on_a_shared_cluster(params string[] episodes) =>
         Assert.That(Episode.Problems(new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"], Episodes = [.. episodes] }), Has.One.Items);
 
-    [TestCase(0.1, true)]
-    [TestCase(3, false)]
-    public void A_test_of_scale_without_a_result_is_repeated_at_once_only_if_starts_are_cheap(double startSeconds, bool isRepeated)
+    [TestCase(0.1, 0, 0, true)]
+    [TestCase(3, 0, 0, false)]
+    [TestCase(3, 20, 0, true)]
+    [TestCase(3, 200, 100, false)]
+    public void With_costly_starts_even_the_first_test_of_scale_waits_for_its_share_of_the_time(
+        double startSeconds, int ordinarySeconds, int scaleSeconds, bool isChosen)
     {
         ActivityTally[] tallies = [.. Activity.Select(["catch-up/behind", "uptime/idle"]).Select(each => new ActivityTally(each, Untried))];
         var order = new EpisodeOrder([.. tallies], new(1));
-        var slot = new EpisodeSlot(3, new SystemProfile { Cost = new(startSeconds, 0.001) }, Abilities: null, Running: []);
-        var first = order.Choose(slot)!;
-        var tally = tallies.Single(each => each.Activity == first.Activity);
+        order.Note(Episode.Parse("catch-up/deposed"), hasFailed: false, ordinarySeconds * 1_000_000_000L);
+        order.Note(Episode.Parse("large-state/log"), hasFailed: false, scaleSeconds * 1_000_000_000L);
 
-        tally.Take(first);
-        tally.End(first, new(first, "the setup failed"), elapsedNs: 100_000_000_000, slot.Profile);
-        order.Note(first, hasFailed: false, elapsedNs: 100_000_000_000);
+        var chosen = order.Choose(new(3, new SystemProfile { Cost = new(startSeconds, 0.001) }, Abilities: null, Running: []));
 
-        Assert.That((first.Activity.TestsScale, order.Choose(slot)!.Activity.TestsScale), Is.EqualTo((true, isRepeated)));
+        Assert.That(chosen!.Activity.TestsScale, Is.EqualTo(isChosen));
     }
 
     private static HashSet<string> Untried => [];

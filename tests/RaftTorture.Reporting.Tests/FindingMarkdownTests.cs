@@ -47,6 +47,14 @@ public class FindingMarkdownTests
     }
 
     [Test]
+    public void Each_rename_of_a_lost_chain_is_marked_but_not_an_earlier_one_to_the_same_name()
+    {
+        var lines = DiskCallListing.Lines(Failed(Calls("rename old b; rename a c; rename c b")), "n1");
+
+        Assert.That(lines.Select(line => line.Contains("AND LOST")), Is.EqualTo([false, true, true, false]));
+    }
+
+    [Test]
     public void A_lost_call_is_listed_however_many_calls_follow_it()
     {
         var lines = DiskCallListing.Lines(Failed(Calls($"rename a b{string.Concat(Enumerable.Repeat("; write w; fsync w", 200))}")), "n1");
@@ -118,6 +126,20 @@ public class FindingMarkdownTests
 
         Assert.That((seen.Id, seen.Title), Is.EqualTo(("failed-write-applied", "Write applied twice")));
         Assert.That(seen.Story[^1], Does.StartWith("Finding: key b"));
+    }
+
+    [TestCase(5, 7, "Write applied twice")]
+    [TestCase(5, 9, "Stale read", Description = "the read comes before the final checks")]
+    [TestCase(0.1, 7, FindingTitle.MissingWrite, Description = "the first write was answered before the second")]
+    public void A_value_that_is_back_in_the_final_checks_was_applied_twice_if_its_write_was_still_open(
+        double took, int checksAt, string title)
+    {
+        var run = new ScriptedRun().Write("n2", "b", 1, at: 1, took).Read("n1", "b", 1, at: 3).Write("n1", "b", 2, at: 4)
+            .Read("n1", "b", 1, at: 8).Recorded();
+
+        var trial = run with { Moves = [new(MoveKind.Scenario), new(MoveKind.Audit) { TimeNs = checksAt * Second }] };
+
+        Assert.That(Occurrences.FromTrial(trial).Single().Title, Is.EqualTo(title));
     }
 
     [TestCase(2, "Write applied twice")]

@@ -55,7 +55,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     public Episode? Choose(EpisodeSlot slot)
     {
         var due = tallies.Where(tally => IsDue(tally, slot) && slot.Fits(tally.Activity) && slot.HasSize(tally.Activity.MinNodes));
-        if (due.MinBy(tally => IsKindTested(tally.Activity, slot)) is { } scale)
+        if (due.MinBy(tally => IsKindTested(tally.Activity)) is { } scale)
             return scale.WithRoles(scale.CreateCounting());
         var frugal = !slot.Profile.Cost.HasCostlyStarts ? slot : slot with
         {
@@ -67,11 +67,11 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
 
     /// <summary>
     /// Whether a test of scale should get the next new cluster. They run one at a time. One of each kind comes first, and the rest follow
-    /// as their share of the time allows.
+    /// as their share of the time allows. With costly starts, one test may take minutes, so even the first ones wait for that share.
     /// </summary>
     public bool IsDue(ActivityTally tally, EpisodeSlot slot) =>
         tally is { Activity.TestsScale: true, WantsCounting: true, IsGivenUp: false } && !slot.Running.Any(each => each.Activity.TestsScale)
-        && (!IsKindTested(tally.Activity, slot) || _scaleNs <= ScaleShare * _spentNs
+        && ((!IsKindTested(tally.Activity) && !slot.Profile.Cost.HasCostlyStarts) || _scaleNs < ScaleShare * _spentNs
             || !tallies.Any(other => other is { IsWaiting: true, IsGivenUp: false, Activity.TestsScale: false }));
 
     /// <summary>Notes how an episode has ended.</summary>
@@ -93,14 +93,9 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         }
     }
 
-    /// <summary>
-    /// Whether an activity with this name has a result, or they have had a few attempts without one. With costly starts, one attempt may
-    /// take minutes, so a second must wait for its share of the time.
-    /// </summary>
-    private bool IsKindTested(Activity activity, EpisodeSlot slot) =>
-        tallies.Where(tally => tally.Activity.Name == activity.Name).ToList() is var kind
-        && (kind.Exists(tally => !tally.Steps.IsEmpty || tally.Failures > 0)
-            || kind.Sum(tally => tally.Turns) > (slot.Profile.Cost.HasCostlyStarts ? 0 : 2));
+    /// <summary>Whether an activity with this name has a result, or they have had a few attempts without one.</summary>
+    private bool IsKindTested(Activity activity) => tallies.Where(tally => tally.Activity.Name == activity.Name).ToList() is var kind
+        && (kind.Exists(tally => !tally.Steps.IsEmpty || tally.Failures > 0) || kind.Sum(tally => tally.Turns) > 2);
 
     private Episode? ChooseActivity(EpisodeSlot slot)
     {

@@ -1,8 +1,6 @@
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
 using RaftTorture.Lockstep;
-using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
@@ -31,12 +29,12 @@ internal static class FindingTitle
             return LoggedError.Describe(failure.Crash!, circumstances: circumstances).TrimEnd('.');
 
         // The final checks read each node as the leader of a healthy cluster, so an old value there means a wrong state, not a stale read.
-        var violation = Story.ClearestViolation(part);
+        var violation = SecondApply.OrFirstViolation(part, trial);
         var isMissing = violation is { Class: ViolationClass.StaleRead or ViolationClass.Inversion }
-            && !TrialFailure.ShowsSecondApply(violation)
+            && !SecondApply.IsShownBy(violation, trial)
             && trial.Moves.LastOrDefault(move => move.Kind is MoveKind.Audit or MoveKind.Scenario) is { Kind: MoveKind.Audit } audit
             && audit.TimeNs < WrongAnswer.Of(violation).Asked.TimeNs;
-        return (isMissing ? MissingWrite : SymptomOf(part, violation)) + circumstances;
+        return (isMissing ? MissingWrite : SymptomOf(part, violation, trial)) + circumstances;
     }
 
     /// <summary>Names the broken rule as the cause, because the same scenario passes without its decisive step.</summary>
@@ -51,21 +49,17 @@ internal static class FindingTitle
     };
 
     /// <param name="part">An invalid part of a verdict that is not a crash.</param>
-    public static string SymptomOf(Verdict part, Violation? violation) => violation?.Class switch
+    /// <param name="test">The test that has the violation; null if there is no violation.</param>
+    public static string SymptomOf(Verdict part, Violation? violation, RunRecord? test = null) => violation?.Class switch
     {
         null => Symptoms.Find(part).Title,
-        _ when IsSecondApply(violation) => "Write applied twice",
+        _ when test is not null && SecondApply.IsShownBy(violation, test) => "Write applied twice",
         ViolationClass.LostWrite => "Acknowledged write lost",
         ViolationClass.StaleRead or ViolationClass.Inversion => "Stale read",
         ViolationClass.AbortedRead => "Write applied although it was reported as failed",
         ViolationClass.Unexplained => "No order of the operations explains the responses",
         { } kind => Capitalized(ViolationWords.Meaning(kind)),
     };
-
-    /// <summary>Whether a write was applied twice. A compare-and-set shows that if it is rejected because of its own new value.</summary>
-    public static bool IsSecondApply(Violation violation) => TrialFailure.ShowsSecondApply(violation)
-        || (violation is { Class: ViolationClass.AbortedRead, FirstImpossible: { Error: HistoryEvent.CasMiss } cas }
-            && cas.Value is Value.Items { Content: [_, var written] } && written == cas.Observed);
 
     /// <summary>A sentence for each of the nearest tests that pass.</summary>
     public static IEnumerable<string> PassingTests(TriggerEvidence? trigger) =>

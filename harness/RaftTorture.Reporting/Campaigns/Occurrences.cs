@@ -6,6 +6,7 @@ using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Incidents;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Summaries;
+using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Operations;
 using RaftTorture.Scenarios.Plans;
@@ -99,7 +100,7 @@ public static class Occurrences
             var finding = $"Finding: {(failure.Violation?.Sentence ?? incident.Title).TrimEnd('.')}{limit}. {incident.Size}".TrimEnd();
             var isMissing = operation is not null && failure.Violation?.Class == ViolationClass.StaleRead
                 && record.Verdict.Parts.Any(part => part is { Checker: RuleOutcome.Replicas, Validity: Validity.Invalid });
-            var title = (isMissing ? FindingTitle.MissingWrite : FindingTitle.SymptomOf(failure.Part, failure.Violation)) + inRun;
+            var title = (isMissing ? FindingTitle.MissingWrite : FindingTitle.SymptomOf(failure.Part, failure.Violation, record)) + inRun;
             return place with
             {
                 Title = title,
@@ -146,7 +147,7 @@ public static class Occurrences
         var story = Story.Sentences(trial).SkipLast(1);
         if (failure.Part is not { } part)
             return FromCrash(failure.Crash!, story, place) with { Title = title };
-        var violation = Story.ClearestViolation(part);
+        var violation = SecondApply.OrFirstViolation(part, trial);
         return place with
         {
             Id = failure.Id,

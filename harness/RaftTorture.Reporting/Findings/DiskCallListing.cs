@@ -61,7 +61,7 @@ internal static class DiskCallListing
     /// <summary>Whether the comparison of the node's files before and after a power cut has named this change.</summary>
     private static bool WasLost(LoggedDiskCall call, string written, Receipt cut) => call.Name switch
     {
-        "rename" => Names(cut, "rename of", call.File) || Names(cut, "creation of", call.NewName),
+        "rename" => Names(cut, "rename of", call.File) || Names(cut, "' to", written) || Names(cut, "creation of", written),
         "unlink" => Names(cut, "unlink of", call.File),
         "truncate" => Names(cut, "truncation of", written),
         "write" => Names(cut, "write to", written) || Names(cut, "creation of", written),

@@ -17,10 +17,13 @@ internal sealed class Durability
     /// <summary>The index of the call that created each file, until that is durable.</summary>
     private readonly Dictionary<string, int> _creations = [];
 
+    /// <summary>The index of the last rename to each name.</summary>
+    private readonly Dictionary<string, int> _lastRenames = [];
+
     /// <summary>The writes whose fsync has failed. A later fsync does not store them.</summary>
     private readonly List<(string File, int Index)> _dropped = [];
 
-    /// <returns>By the index of a call: why it was not durable, and the last name of the file that it has written, if any.</returns>
+    /// <returns>By the index of a call: why it was not durable, and the last name of the file that it has written or renamed.</returns>
     public static Dictionary<int, (string Why, string File)> FindUnsynced(IReadOnlyList<LoggedDiskCall> calls, IEnumerable<long> cutsNs)
     {
         var (state, next) = (new Durability(), 0);
@@ -86,16 +89,18 @@ internal sealed class Durability
         _writes.Remove(call.NewName);
         if (_writes.Remove(call.File, out var writes) && call.NewName != "")
             _writes[call.NewName] = writes;
+        _lastRenames[call.NewName] = index;
         if (!wasTemporary)
             Pending(_names, DirectoryOf(call.NewName == "" ? call.File : call.NewName)).Add(index);
     }
 
     private void CutPower()
     {
+        var newNames = _lastRenames.ToDictionary(each => each.Value, each => each.Key);
         foreach (var (file, index) in _writes.SelectMany(each => each.Value.Select(index => (each.Key, index))))
             _marks[index] = ("no fsync of the file followed", file);
         foreach (var (directory, index) in _names.SelectMany(each => each.Value.Select(index => (each.Key, index))))
-            _marks[index] = (WithoutFsyncOf(directory), "");
+            _marks[index] = (WithoutFsyncOf(directory), newNames.GetValueOrDefault(index, ""));
         foreach (var (file, index) in _creations)
             _marks[index] = (WithoutFsyncOf(DirectoryOf(file)), "");
         foreach (var (file, index) in _dropped)

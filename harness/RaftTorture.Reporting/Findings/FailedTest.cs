@@ -63,6 +63,9 @@ internal sealed class FailedTest
     /// <summary>The disk calls of each node since the cluster started. Only lockstep records them.</summary>
     public IReadOnlyDictionary<string, LoggedDiskCall[]> DiskCalls { get; init; } = new Dictionary<string, LoggedDiskCall[]>();
 
+    /// <summary>Whether a moment belongs to a step that injects the first fault or tests the rule.</summary>
+    public bool IsDecisive(long timeNs) => _steps.Find(step => timeNs <= step.EndNs) is { IsDecisive: true };
+
     /// <summary>Names a moment as the timeline does: by its step in lockstep, and otherwise by its time.</summary>
     public string When(long timeNs) => !IsLockstep ? $"{timeNs / 1e9:0.000} s"
         : timeNs < StartNs ? "earlier"

@@ -1,7 +1,7 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Results;
 using RaftTorture.Lockstep;
-using RaftTorture.Reporting.Campaigns;
+using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 
@@ -12,7 +12,7 @@ internal static class FindingAssumptions
 {
     public static string Promise(Occurrence seen, FailedTest? test) => seen.BrokenRule is { } name && Rule.Find(name) is { } rule
         ? $"{rule.Statement.TrimEnd('.')} (Raft, {rule.Source})."
-        : test?.Violation is { } violation ? Promise(violation)
+        : test?.Violation is { } violation ? Promise(violation, test.Record)
         : seen.Harm switch
         {
             Harm.WrongData => "A committed entry is on a majority, is never lost, and has the same effect on every node (Raft, figure 3).",
@@ -27,7 +27,8 @@ internal static class FindingAssumptions
     public static string? DescribeExt4(TriggerEvidence? trigger) => trigger?.WithExt4Defaults switch
     {
         null => null,
-        { Failed: > 0 } rate => $"It also occurs with ext4's default mount options ({rate.Failed} of {English.Count(rate.Runs, "replay")}).",
+        { Failed: > 0 } rate =>
+            $"It also occurs with ext4's default mount options ({rate.Failed} of {English.Count(rate.Runs, "replay")}).",
         var rate => $"It did not occur in {English.Count(rate.Runs, "replay")} with ext4's default mount options.",
     };
 
@@ -49,8 +50,8 @@ internal static class FindingAssumptions
             yield return ("State", "Other tests had run on the same cluster before. The command below repeats those that may be needed.");
     }
 
-    private static string Promise(Violation violation) =>
-        FindingTitle.IsSecondApply(violation) ? "A write takes effect at most once, if the client sends it once."
+    private static string Promise(Violation violation, RunRecord test) =>
+        SecondApply.IsShownBy(violation, test) ? "A write takes effect at most once, if the client sends it once."
         : violation.Class == ViolationClass.AbortedRead ? "A write that is reported as failed takes no effect."
         : violation.RulesOut is { } level ? $"Transactions are isolated. This history rules out {level}."
         : "Operations are linearizable: each takes effect at one moment between its request and its response. So a read sees every write "

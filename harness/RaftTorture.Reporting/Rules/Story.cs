@@ -25,13 +25,6 @@ public static class Story
     internal static string Describe(TrialFailure failure) =>
         failure.Crash is { } crash ? LoggedError.Describe(crash, crash.Node) : failure.Part!.Summary;
 
-    /// <summary>
-    /// Returns the violation that a lockstep test reports. A write that was applied twice comes first, because it also explains the others,
-    /// such as a compare-and-set that was rejected although it took effect.
-    /// </summary>
-    internal static Violation? ClearestViolation(Verdict verdict) =>
-        verdict.Violations().OrderBy(violation => !TrialFailure.ShowsSecondApply(violation)).FirstOrDefault();
-
     /// <summary>Returns when the test that the timeline shows began.</summary>
     internal static long StartOf(RunRecord record) =>
         FindTests(record) is (var starts, >= 0 and var shown) ? record.Moves[starts[shown]].TimeNs : 0;
@@ -45,7 +38,7 @@ public static class Story
     private static IEnumerable<StoryStep> Split(RunRecord record)
     {
         var (moves, stage, hasDecisive) = (new List<LockstepMove>(), (MoveKind?)null, false);
-        var ((starts, shown), violation) = (FindTests(record), ClearestViolation(record.Verdict));
+        var ((starts, shown), violation) = (FindTests(record), SecondApply.OrFirstViolation(record.Verdict, record));
         var late = violation is not null && WrongAnswer.Of(violation) is var wrong && IsLate(wrong, record) ? wrong : null;
         if (shown > 0)
             yield return new(DescribeEarlier(record.Plan, shown, starts.Count), []) { IsAboutEarlierTests = true };
@@ -112,7 +105,7 @@ public static class Story
     private static (List<int> Starts, int Shown) FindTests(RunRecord record)
     {
         var starts = record.Moves.Index().Where(each => each.Item.Kind == MoveKind.Scenario).Select(each => each.Index).ToList();
-        var wrongNs = ClearestViolation(record.Verdict)?.FirstImpossible.TimeNs;
+        var wrongNs = SecondApply.OrFirstViolation(record.Verdict, record)?.FirstImpossible.TimeNs;
         return (starts, starts.FindLastIndex(start => !(wrongNs < record.Moves[start].TimeNs)));
     }
 

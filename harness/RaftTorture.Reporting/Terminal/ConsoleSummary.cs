@@ -23,7 +23,8 @@ public static class ConsoleSummary
     /// <param name="hasDetails">Whether to list each check, situation and kind of operation. Otherwise a valid run fits one screen.</param>
     /// <param name="findings">The folder with the failures as Markdown, as it is to be shown; null if there is none.</param>
     public static void Write(
-        IAnsiConsole console, RunRecord record, string runDirectory, bool hasReport = true, bool hasDetails = false, string? findings = null)
+        IAnsiConsole console, RunRecord record, string runDirectory, bool hasReport = true, bool hasDetails = false,
+        string? findings = null)
     {
         if (SweepRow.AllIn(record.Verdict) is [_, ..] rules)
         {

@@ -47,8 +47,8 @@ internal sealed class OperationSteps(Scene scene)
     public bool CanCutPower => scene.Has(FaultKind.Power);
 
     /// <summary>Whether the first node might found a second cluster, a majority remains without it, and the others can be paused.</summary>
-    public bool CanStartAlone =>
-        scene.Traits is { CanPause: true, IsCreatedByCommand: false } && (scene.Traits.Voters ?? Nodes.Length) >= PlanDefaults.MinNodesForFailover;
+    public bool CanStartAlone => scene.Traits is { CanPause: true, IsCreatedByCommand: false }
+        && (scene.Traits.Voters ?? Nodes.Length) >= PlanDefaults.MinNodesForFailover;
 
     private long LimitNs => Math.Max(0, _graceEndNs - scene.NowNs) + MarginNs
         + (long)(((scene.Plan.OperationTimeoutMs / 1e3) + scene.Plan.LivenessSeconds) * SecondNs);

@@ -27,7 +27,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     /// <summary>
     /// A Rust panic names its function only if backtraces are on. They stay off for handled errors, where they would be slow.
     /// </summary>
-    private static readonly ImmutableSortedDictionary<string, string> Backtraces =
+    internal static readonly ImmutableSortedDictionary<string, string> Backtraces =
         ImmutableSortedDictionary<string, string>.Empty.Add("RUST_BACKTRACE", "1").Add("RUST_LIB_BACKTRACE", "0");
 
     private readonly ConcurrentDictionary<(string Node, IPAddress Address), RoleQuery> _roles = new();

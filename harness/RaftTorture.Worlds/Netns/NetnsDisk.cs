@@ -38,7 +38,8 @@ internal sealed class NetnsDisk(IKernel kernel, string directory, int sizeMib = 
 
     public async Task<string> OpenAsync(CancellationToken cancellation)
     {
-        await kernel.AskAsync(new MountDisk(Disk.Device, MountPoint, Disk.Filesystem) { HasDefaultOptions = HasExt4Defaults }, cancellation);
+        var mount = new MountDisk(Disk.Device, MountPoint, Disk.Filesystem) { HasDefaultOptions = HasExt4Defaults };
+        await kernel.AskAsync(mount, cancellation);
         await kernel.AskAsync(new MakeDirectory(DataDirectory), cancellation);
         return DataDirectory;
     }
