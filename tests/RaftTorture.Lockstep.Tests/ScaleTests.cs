@@ -166,6 +166,17 @@ internal sealed class ScaleTests
         Assert.That(chosen!.Activity.TestsScale, Is.EqualTo(isChosen));
     }
 
+    [Test]
+    public void A_search_begins_with_a_test_of_scale_unless_the_calibration_has_found_costly_starts([Values] bool isCostly)
+    {
+        var search = new FuzzSearch(new Plan { Seed = 1 }, new(Activity.Select(["catch-up/behind", "uptime/idle"]), seed: 1))
+        {
+            HasCostlyStarts = isCostly,
+        };
+
+        Assert.That(Episode.Parse(search.Next(elapsedShare: 0)!.Plan.Episodes!.Value[0]).Activity.TestsScale, Is.EqualTo(!isCostly));
+    }
+
     private static HashSet<string> Untried => [];
 
     private static string Warnings(IEnumerable<TrialOutcome> outcomes) =>

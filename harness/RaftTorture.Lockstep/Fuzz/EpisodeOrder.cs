@@ -71,7 +71,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     /// </summary>
     public bool IsDue(ActivityTally tally, EpisodeSlot slot) =>
         tally is { Activity.TestsScale: true, WantsCounting: true, IsGivenUp: false } && !slot.Running.Any(each => each.Activity.TestsScale)
-        && ((!IsKindTested(tally.Activity) && !slot.Profile.Cost.HasCostlyStarts) || _scaleNs < ScaleShare * _spentNs
+        && ((!IsKindTested(tally.Activity) && !slot.HasCostlyStarts) || _scaleNs < ScaleShare * _spentNs
             || !tallies.Any(other => other is { IsWaiting: true, IsGivenUp: false, Activity.TestsScale: false }));
 
     /// <summary>Notes how an episode has ended.</summary>
@@ -237,6 +237,9 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
 /// <param name="Running">The episodes of the other trials.</param>
 internal sealed record EpisodeSlot(int? Nodes, SystemProfile Profile, LockstepAbilities? Abilities, IReadOnlyList<Episode> Running)
 {
+    /// <summary>The calibration may know this before any trial has filled in the profile.</summary>
+    public bool HasCostlyStarts { get => field || Profile.Cost.HasCostlyStarts; init; }
+
     public bool IsFirst { get; init; } = true;
 
     /// <summary>Whether no fault has happened to the cluster.</summary>

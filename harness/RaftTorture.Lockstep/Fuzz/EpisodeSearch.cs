@@ -52,14 +52,15 @@ internal sealed class EpisodeSearch
 
     /// <summary>Begins a trial.</summary>
     /// <returns>Null if nothing can be tested.</returns>
-    public EpisodeBatch? Next()
+    public EpisodeBatch? Next(bool hasCostlyStarts = false)
     {
         var isLargeWaiting = Tallies.Any(tally => tally is { IsWaiting: true, Activity.MinNodes: > Episode.NodeCount });
         var isLarge = ++_trials % LargeOneIn == 0 || (_trials > LargeOneIn && _trials % 2 == 1 && isLargeWaiting);
         int?[] sizes = WhyNoBystander is not null ? [3] : HasFixedSize ? [null] : isLarge ? [4, 3] : [3, 4];
 
         // If other trials are still counting steps, this one counts too, because a job that gets no work would exit.
-        var first = sizes.Select(nodes => _order.Choose(SlotFor(nodes))).FirstOrDefault(episode => episode is not null)
+        var slots = sizes.Select(nodes => SlotFor(nodes) with { HasCostlyStarts = hasCostlyStarts });
+        var first = slots.Select(_order.Choose).FirstOrDefault(episode => episode is not null)
             ?? Tallies.Where(tally => tally.MayBeCounted && (tally.IsWaiting || !tally.Activity.TestsScale))
                 .Select(tally => tally.WithRoles(tally.CreateCounting())).FirstOrDefault();
         return first is null ? null : Give(new([]) { IsOpen = true, Planned = first }, first);

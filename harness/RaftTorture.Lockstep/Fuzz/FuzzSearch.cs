@@ -82,7 +82,7 @@ internal sealed class FuzzSearch(
         }
 
         var isRepeat = _repeats.TryDequeue(out var again);
-        var batch = isRepeat ? episodes.Repeat(again!) : MaySearch(elapsedShare) ? episodes.Next() : null;
+        var batch = isRepeat ? episodes.Repeat(again!) : MaySearch(elapsedShare) ? episodes.Next(HasCostlyStarts) : null;
         if (batch is null)
             return Triage.Next() is { } waiting ? Shrink(waiting) : null;
         _budget.Searching++;
