@@ -6,6 +6,7 @@ using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Findings;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Artifacts;
@@ -13,6 +14,9 @@ namespace RaftTorture.Engine.Artifacts;
 /// <summary>Writes each finding as Markdown into the folder <c>findings</c>, with the evidence from the files of its test.</summary>
 public static class FindingFiles
 {
+    /// <summary>Only this many lines before a failure are searched, because a long run may log millions.</summary>
+    private const int MaxLinesOfNode = 10_000;
+
     /// <summary>Writes the failures of one run or one lockstep test. A sweep writes its own.</summary>
     /// <returns>The path of the folder; null if there is none.</returns>
     public static string? Save(RunDirectory directory, RunRecord record, Action<string> warn)
@@ -59,12 +63,13 @@ public static class FindingFiles
         if ((known ?? CampaignOutput.TryLoad(path)) is not { Verdict.Validity: Validity.Invalid, ClockStartNs: { } startNs } record)
             return null;
         var directory = RunDirectory.Open(path);
-        var lines = NodeLogs.Read(directory, record.Plan.Nodes, startNs);
-        return new(seen, record)
-        {
-            Log = [.. lines.Select(line => line with { Text = line.Text.Replace($"{directory.Path}/", "") })],
-            DiskCalls = record.Plan.Nodes.ToDictionary(node => node, ReadCalls),
-        };
+        var test = new FailedTest(seen, record) { DiskCalls = record.Plan.Nodes.ToDictionary(node => node, ReadCalls) };
+        test.Log = [.. record.Plan.Nodes.SelectMany(ReadLog)];
+        return test;
+
+        IEnumerable<LogLine> ReadLog(string node) => NodeLogs.Read(directory, [node], startNs)
+            .TakeWhile(line => line.TimeNs <= test.EndNs).TakeLast(MaxLinesOfNode)
+            .Select(line => line with { Text = line.Text.Replace($"{directory.Path}/", "") });
 
         LoggedDiskCall[] ReadCalls(string node) =>
             DiskCallLog.PathOf(path, node) is var file && File.Exists(file) ? [.. DiskCallLog.Parse(File.ReadLines(file), startNs)] : [];

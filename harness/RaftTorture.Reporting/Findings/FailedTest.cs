@@ -58,7 +58,8 @@ internal sealed class FailedTest
     public IEnumerable<Receipt> Faults =>
         Record.Receipts.Where(fault => !fault.IsHeal && fault.StartNs <= EndNs && (!IsLockstep || fault.StartNs >= StartNs));
 
-    public IReadOnlyList<LogLine> Log { get; init; } = [];
+    /// <summary>The last log lines of each node before <see cref="EndNs"/>.</summary>
+    public IReadOnlyList<LogLine> Log { get; set; } = [];
 
     /// <summary>The disk calls of each node since the cluster started. Only lockstep records them.</summary>
     public IReadOnlyDictionary<string, LoggedDiskCall[]> DiskCalls { get; init; } = new Dictionary<string, LoggedDiskCall[]>();
