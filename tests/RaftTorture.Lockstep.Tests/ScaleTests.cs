@@ -150,10 +150,11 @@ internal sealed class ScaleTests
         Assert.That(Episode.Problems(new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"], Episodes = [.. episodes] }), Has.One.Items);
 
     [TestCase(0.1, 0, 0, true)]
+    [TestCase(0.1, 200, 100, false)]
     [TestCase(3, 0, 0, false)]
     [TestCase(3, 20, 0, true)]
     [TestCase(3, 200, 100, false)]
-    public void With_costly_starts_even_the_first_test_of_scale_waits_for_its_share_of_the_time(
+    public void On_slow_nodes_even_the_first_test_of_scale_waits_for_its_share_of_the_time(
         double startSeconds, int ordinarySeconds, int scaleSeconds, bool isChosen)
     {
         ActivityTally[] tallies = [.. Activity.Select(["catch-up/behind", "uptime/idle"]).Select(each => new ActivityTally(each, Untried))];

@@ -35,6 +35,9 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     /// <summary>The share of the activities that <see cref="Activity.TestsScale"/>, while others wait for their first fault.</summary>
     private const double ScaleShare = 0.1;
 
+    /// <summary>How long they may take before their share applies.</summary>
+    private const long EarlyScaleNs = 90_000 * SystemProfile.MsNs;
+
     /// <summary>With costly starts, another activity is begun only when those so far have had this many episodes on average.</summary>
     private const int EpisodesPerActivity = 3;
 
@@ -67,11 +70,11 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
 
     /// <summary>
     /// Whether a test of scale should get the next new cluster. They run one at a time. One of each kind comes first, and the rest follow
-    /// as their share of the time allows. With costly starts, one test may take minutes, so even the first ones wait for that share.
+    /// as their share of the time allows. On slow nodes one test may take minutes, so there even the first ones wait for that share.
     /// </summary>
     public bool IsDue(ActivityTally tally, EpisodeSlot slot) =>
         tally is { Activity.TestsScale: true, WantsCounting: true, IsGivenUp: false } && !slot.Running.Any(each => each.Activity.TestsScale)
-        && ((!IsKindTested(tally.Activity) && !slot.HasCostlyStarts) || _scaleNs < ScaleShare * _spentNs
+        && ((!IsKindTested(tally.Activity) && !slot.HasCostlyStarts && _scaleNs < EarlyScaleNs) || _scaleNs < ScaleShare * _spentNs
             || !tallies.Any(other => other is { IsWaiting: true, IsGivenUp: false, Activity.TestsScale: false }));
 
     /// <summary>Notes how an episode has ended.</summary>
