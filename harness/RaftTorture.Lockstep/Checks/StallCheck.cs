@@ -64,5 +64,6 @@ internal sealed class StallCheck(Conductor c)
 
     /// <summary>Whether the wait gets the extended limit. Ticks cost CPU time, so a stuck system gets it once per symptom.</summary>
     private bool MayBeSlow(Deadline wait, Symptom symptom) => !c.HasGivenLimit
-        && (c.Profile.Warnings.Contains(Definition.Id) || (wait.WaitsInRealTime && !c.Profile.Stalls.Contains(symptom.Id)));
+        && (c.Profile.Warnings.Contains(Definition.Id)
+            || (wait.WaitsInRealTime && !c.Profile.Stalls.Contains(symptom.Id) && !c.KnownStalls.Contains(symptom.Id)));
 }

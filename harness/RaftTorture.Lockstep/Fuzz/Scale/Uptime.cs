@@ -113,7 +113,7 @@ internal sealed partial class Uptime(EpisodeRun run)
     {
         (_stepSeconds, run.SkipsFinalChecks, _c.WasDisturbed) = (stepSeconds, true, true);
         if (IsFirstLook)
-            _c.KnownStalls = [AvailabilityCheck.NoLeader.Id, AvailabilityCheck.StuckLeader.Id]; // This skips their wait in real time.
+            _c.KnownStalls = [AvailabilityCheck.NoLeader.Id, AvailabilityCheck.StuckLeader.Id]; // This shortens the wait for them.
         _c.Chains.Extend(run.Leader, _c.Others(run.Leader), Chains.Count);
         _c.TryReadAll(run.Leader, _c.Others(run.Leader), [.. _c.Chains.Keys]); // After a warning, no final check reads them.
         try
