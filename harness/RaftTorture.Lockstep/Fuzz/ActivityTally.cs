@@ -19,7 +19,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     private readonly HashSet<FaultAt> _tried = [];
     private int _countings, _misses, _hits, _running, _testsWithoutCure;
     private long _spentNs;
-    private bool _swapsFollowers, _hasComparedState, _needsSmallSteps;
+    private bool _swapsFollowers, _hasComparedState;
 
     public Activity Activity => activity;
 
@@ -79,6 +79,9 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
 
     public bool WantsCounting => IsUncounted && _running == 0 && _countings < (activity.TestsScale ? UrgentAttempts : MaxCountings);
 
+    /// <summary>Whether it has failed after large jumps of the clocks, which small steps must confirm.</summary>
+    public bool NeedsSmallSteps { get; private set; }
+
     /// <summary>Whether a node's state can be compared before a restart.</summary>
     public bool ComparesStates { get; private set; }
 
@@ -99,7 +102,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
         new(activity, lastFault is null || _countings + Failures > 0 ? [] : [new(lastFault, StepId.End)])
         {
             CountsSteps = true,
-            Start = activity.TestsScale && !_needsSmallSteps
+            Start = activity.TestsScale && !NeedsSmallSteps
                 ? StartingState.Default.With(StartingState.Step, $"{Uptime.SearchStepSeconds}").For(activity)
                 : _countings + Failures < 2 ? StartingState.WithClients(activity) : StartingState.Default,
         };
@@ -136,7 +139,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
             return;
         NoteSetup(episode, outcome);
         _hits += outcome.WhyNot is null && episode.IsTest ? 1 : 0;
-        _needsSmallSteps |= outcome.NeedsSmallSteps;
+        NeedsSmallSteps |= outcome.NeedsSmallSteps;
         _testsWithoutCure -= episode.AvoidsCures && outcome.WhyNot is not null ? 1 : 0;
         foreach (var each in ClassesOf(episode, outcome.Masked))
             each.WasMasked = true;

@@ -35,7 +35,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     /// <summary>The share of the activities that <see cref="Activity.TestsScale"/>, while others wait for their first fault.</summary>
     private const double ScaleShare = 0.1;
 
-    /// <summary>How long they may take before their share applies.</summary>
+    /// <summary>How long they may take before their share applies, except to confirm a failure.</summary>
     private const long EarlyScaleNs = 90_000 * SystemProfile.MsNs;
 
     /// <summary>With costly starts, another activity is begun only when those so far have had this many episodes on average.</summary>
@@ -74,7 +74,8 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     /// </summary>
     public bool IsDue(ActivityTally tally, EpisodeSlot slot) =>
         tally is { Activity.TestsScale: true, WantsCounting: true, IsGivenUp: false } && !slot.Running.Any(each => each.Activity.TestsScale)
-        && ((!IsKindTested(tally.Activity) && !slot.HasCostlyStarts && _scaleNs < EarlyScaleNs) || _scaleNs < ScaleShare * _spentNs
+        && ((!IsKindTested(tally.Activity) && !slot.HasCostlyStarts && (_scaleNs < EarlyScaleNs || tally.NeedsSmallSteps))
+            || _scaleNs < ScaleShare * _spentNs
             || !tallies.Any(other => other is { IsWaiting: true, IsGivenUp: false, Activity.TestsScale: false }));
 
     /// <summary>Notes how an episode has ended.</summary>
