@@ -39,6 +39,16 @@ public sealed class TimekeeperTests
     [Test]
     public void The_tracer_works_on_this_machine() => Assert.That(Timekeeper.WhyMissing, Is.Null);
 
+    [Test]
+    public void The_program_gets_every_environment_variable()
+    {
+        var command = _keeper.Command(["env"], Timekeeper.OffsetOfNow());
+
+        _process = Process.Start(new ProcessStartInfo("env", ["-i", "FIRST=1", "LAST=2", .. command]) { RedirectStandardOutput = true })!;
+
+        Assert.That(_process.StandardOutput.ReadToEnd(), Is.EqualTo("FIRST=1\nLAST=2\n"));
+    }
+
     [TestCase("time.sleep(100)", Description = "an absolute deadline")]
     [TestCase("threading.Event().wait(100)", Description = "a futex")]
     [TestCase("assert select.select([r], [], [], 100) == ([], [], [])")]
