@@ -53,6 +53,17 @@ internal sealed class LastingFaultTests
     }
 
     [Test]
+    public void A_follower_gets_a_higher_term_while_the_fourth_node_is_wiped()
+    {
+        var addsFirst = Operated.Measure() with { AddsBeforeStart = true };
+        var episode = Episode.Parse("install-snapshot/behind terms=2 ahead=3: bystander-join at message 1");
+
+        var (verdict, _, _) = RunEpisodes(Operated, addsFirst, [episode], seed: 2);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+    }
+
+    [Test]
     public void Held_bytes_arrive_when_the_link_heals_and_those_of_a_silent_connection_never_do([Values] bool isSilent)
     {
         var c = RunEpisodes(Operated, "catch-up/behind").Trial.Conductor;

@@ -113,7 +113,7 @@ internal static class LeaderActivities
         for (var time = 1; time < times; time++)
         {
             if (c.Profile.HasPreVotes)
-                CampaignAgain(c, follower, c.Others(leader, follower)[..(c.All.Length / 2)]);
+                CampaignAgain(c, follower, [.. c.Others(leader, follower).Take(c.All.Length / 2)]);
             else
                 c.TimeOut(follower);
         }
