@@ -19,4 +19,19 @@ public sealed class ChildRunTests
 
         Assert.That((child.ExitCode, child.IsRefused, child.Problem), Is.EqualTo((code, exit == 254, problem)));
     }
+
+    [Test]
+    public void The_last_error_of_a_crash_is_the_exception_and_not_its_stack_trace()
+    {
+        const string errors = """
+            raft-torture: a warning
+            raft-torture: the exception
+            raft-torture:    at Inner()
+            raft-torture: --- End of stack trace from previous location ---
+               at Outer()
+
+            """;
+
+        Assert.That(new ChildRun(errors, Seconds: 1).LastError, Is.EqualTo("raft-torture: the exception"));
+    }
 }

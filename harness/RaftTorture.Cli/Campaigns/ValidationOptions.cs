@@ -98,11 +98,15 @@ internal sealed class ValidationOptions
         }
     }
 
-    private static async Task<string?> StartAsync(Plan plan, RunDirectory files, CancellationToken interrupt) =>
-        await ChildRun.RunAsync([.. OwnProgram.Command(), ValidateCommand.MethodCommand, files.Path], interrupt) is
-        { ExitCode: not ExitCode.Valid } child
-            ? $"its process failed: {child.LastError}"
-            : null;
+    /// <summary>Runs a method in a child process. If that fails, its log gets the whole error, because a bug report needs it.</summary>
+    private static async Task<string?> StartAsync(Plan plan, RunDirectory files, CancellationToken interrupt)
+    {
+        var child = await ChildRun.RunAsync([.. OwnProgram.Command(), ValidateCommand.MethodCommand, files.Path], interrupt);
+        if (child.ExitCode == ExitCode.Valid)
+            return null;
+        await File.AppendAllTextAsync(files.Log, child.Errors, CancellationToken.None);
+        return $"its process failed: {child.LastError}";
+    }
 
     private async Task<bool> RunCasesAsync(
         ParseResult parsed, ValidationSubject subject, CampaignDirectory directory, CancellationToken interrupt)

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.RegularExpressions;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
@@ -9,7 +10,7 @@ namespace RaftTorture.Engine.Jobs;
 /// <summary>A <c>raft-torture run</c> in a process of its own, and how that ended.</summary>
 /// <param name="Errors">Its standard error.</param>
 /// <param name="Seconds">Its duration.</param>
-public sealed record ChildRun(string Errors, double Seconds)
+public sealed partial record ChildRun(string Errors, double Seconds)
 {
     private const string Setpriv = "/usr/bin/setpriv";
 
@@ -33,7 +34,8 @@ public sealed record ChildRun(string Errors, double Seconds)
 
     private int ProcessExitCode { get; init; }
 
-    public string LastError => Errors.TrimEnd().Split('\n')[^1].Trim();
+    /// <summary>The last line of its standard error that is not part of a stack trace.</summary>
+    public string LastError => Errors.TrimEnd().Split('\n').LastOrDefault(line => !StackFrame().IsMatch(line), "").Trim();
 
     /// <summary>Runs a plan. Its directory is removed if the run never began.</summary>
     /// <param name="command">The program, <c>run</c>, and the flags that are not in the plan.</param>
@@ -84,4 +86,7 @@ public sealed record ChildRun(string Errors, double Seconds)
         NetnsReexec.Detach(start);
         return start;
     }
+
+    [GeneratedRegex(@"^(raft-torture: )?(   at |\s*--- End of )")]
+    private static partial Regex StackFrame();
 }
