@@ -380,7 +380,8 @@ internal sealed class EpisodeTableTests
         Assert.That(search.Triage.Findings.Select(each => $"{each.Failure.Episodes[^1]}: {each.Failure.Symptom}"), Is.Empty);
         var unbuilt = search.Episodes.Tallies.Where(tally => tally.Steps.IsEmpty).ToList();
         string[] lacking = system.ListsLearnersAsVoters ? ["members/promote"]
-            : system.MinVoters > 1 ? ["members/shrink", "members/grow"] : [];
+            : system.MinVoters > 1 ? ["members/shrink", "members/grow"]
+            : system.RemovesAfterMs is not null ? ["large-state/snapshot"] : [];
         lacking = system.ForwardAttempts == 0 ? ["forward/lost-reply", "forward/lost-leader", .. lacking] : lacking;
         Assert.That(unbuilt.Select(each => each.Activity.Id), Is.EqualTo(lacking), string.Join('\n', unbuilt.Select(each => each.WhyNot)));
         Assert.That(unbuilt, Is.All.Property("IsUntestable").True);

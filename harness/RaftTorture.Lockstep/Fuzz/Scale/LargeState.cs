@@ -60,6 +60,9 @@ internal static class LargeState
         var (count, valueBytes) = Fill(run, leader, behind, bytes);
         if (isSnapshot)
             Compact(c, leader, behind, entries);
+        Voters.Refresh(c);
+        if (behind.Membership == Membership.Removed)
+            run.GiveUp($"a follower that stays a member while it is cut off, but the cluster removed {behind}");
         return Lag.Begin(c, leader, c.Others(leader, behind), behind, count, valueBytes);
     }
 
