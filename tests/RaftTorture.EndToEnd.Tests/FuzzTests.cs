@@ -27,12 +27,18 @@ public class FuzzTests : SweepFixture
         Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "junit.xml")), Does.Contain($"fails: {episode}"));
         Assert.That(
             File.ReadAllText(Path.Combine(run.RunDirectory, "findings", $"{id}.md")),
-            Does.Contain("tiny_raft.py --name n1").And.Contain("fsync raft.jsonl").And.Contain("===== KILL -9").And.Contain("old <data>"));
+            Does.Contain("tiny_raft.py --name n1").And.Contain("old <data>"));
         var kept = Directory.GetDirectories(Path.Combine(run.RunDirectory, "trials"));
         Assert.That(kept, Is.EqualTo([Path.Combine(run.RunDirectory, Fact(run, id, "directory"))]));
 
         using var again = TortureRun.StartFuzz([], "--system", system, "--episode", episode);
         Assert.That((await again.EndAsync()).ExitCode, Is.EqualTo(1));
+
+        // The search may kill the node before it has written anything. This episode kills it after an fsync.
+        using var late = TortureRun.StartFuzz([], "--system", system, "--episode", "catch-up/behind crash=kill: power-cut at end");
+        Assert.That((await late.EndAsync()).ExitCode, Is.EqualTo(1));
+        Assert.That(
+            File.ReadAllText(Path.Combine(late.RunDirectory, "findings", $"{id}.md")), Does.Match(@"(?s)fsync raft\.jsonl.*===== KILL -9"));
     }
 
     [Test, Slow]

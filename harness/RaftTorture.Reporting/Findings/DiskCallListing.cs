@@ -19,7 +19,7 @@ internal static class DiskCallListing
         var all = RowsOf(test, node);
         var startNs = Math.Min(test.StartNs, all.Find(row => row.IsLost)?.TimeNs ?? long.MaxValue);
         var rows = all.FindAll(row => row.TimeNs >= test.StartNs || (row.TimeNs >= startNs && row.Call is { Fault: "" }));
-        if (!all.Exists(row => row.Call is not null) || !rows.Exists(row => row.Call is null or { Fault: not "" }))
+        if (!rows.Exists(row => row.Call is not null) || !rows.Exists(row => row.Call is null or { Fault: not "" }))
             return [];
 
         var notable = IndexesOf(row => row.IsLost || row.Call is { Fault: not "" });
