@@ -68,7 +68,7 @@ public class CampaignTests
         var nights = new List<string>();
         foreach (var first in (int[])[1, 6, 4, 1])
         {
-            // Seeds 1 and 6 find this mutant, seed 4 does not.
+            // Seeds 1 and 6 find this mutant. Seed 4 does not, which says nothing about the seed that failed.
             File.WriteAllText(In("plan.yaml"), $"name: mutant\nseeds: 1\nfirst-seed: {first}\nsystems: [C01]");
             nights.Add((await Invocation.OfAsync("campaign", In("plan.yaml"), "--store", In("store"))).Output);
         }
@@ -76,12 +76,13 @@ public class CampaignTests
         Assert.That(valid.Output.TrimEnd().Split('\n'), Has.Length.EqualTo(1), valid.Output);
         Assert.That(valid.Output, Does.StartWith("✓ valid: night: nothing found in 2 runs, and 1 of 1 controls; files in "));
         Assert.That(File.ReadAllLines(In("store/night/latest/summary.md")), Has.Length.EqualTo(1));
-        Assert.That(nights.Select(night => night.Split('\n').Single(line => line.Contains("first seen", StringComparison.Ordinal)).Split(':')[0]), Is.EqualTo(new[] { "new", "ongoing", "gone", "back" }));
+        var findings = nights.Select(night => night.Split('\n').Single(line => line.Contains("first seen", StringComparison.Ordinal)));
+        Assert.That(findings.Select(line => line.Split(':')[0]), Is.EqualTo(new[] { "new", "ongoing", "not tried", "ongoing" }));
 
         var page = File.ReadAllText(In("store/mutant/latest/report.html"));
         File.Delete(In("store/mutant/latest/report.html"));
         await Invocation.OfAsync("report", In("store/mutant/latest"));
-        Assert.That(page, Does.Contain("Findings: 1 back."));
+        Assert.That(page, Does.Contain("Findings: 1 ongoing."));
         Assert.That(File.ReadAllText(In("store/mutant/latest/report.html")), Is.EqualTo(page));
     }
 

@@ -107,10 +107,12 @@ public class OperationTests : SweepFixture
     public Task An_upgrade_or_downgrade_test_passes_only_if_nodes_of_each_version_catch_up_from_the_other(
         string operation, string versions, string drops, string expected)
     {
-        // Only a node that has lagged gets a large batch.
+        // Only a node that was down drops a large batch. On a slow machine, other followers get large batches too.
+        var dropsBatch = $"self.disk.restarted and len(ask['entries']) > 20 and {drops}";
         var system = TinyRaft(
+            (Load, $"{Load}; self.restarted = whole > 0"),
             ("\"commit\": self.commit}\n", "\"commit\": self.commit, \"version\": os.environ['VERSION']}\n"),
-            (Append, $"{Append}\n        if len(ask['entries']) > 20 and {drops}: ask['entries'] = []; self.changed.wait(0.05)"));
+            (Append, $"{Append}\n        if {dropsBatch}: ask['entries'] = []; self.changed.wait(0.05)"));
         return AssertAsync($"{With(system, "environment: {VERSION: '{version:1}'}")}@{versions}", operation, expected);
     }
 

@@ -144,7 +144,7 @@ public sealed class ServerHabitTests
         Assert.That(exitCode, Is.Zero, output + error);
         var receipts = run.Lines("faults.jsonl").ToList();
         var damaged = receipts.Select(receipt => receipt.GetProperty("description").GetString()).Distinct().Single();
-        Assert.That(receipts[0].GetProperty("evidence").GetString(), Does.Match("at offset [01] of name, .*restarted"));
+        Assert.That(receipts[0].GetProperty("evidence").GetString(), Does.Match("at offset [01] of name, .*panic: wrong checksum"));
         Assert.That(run.Results().GetRawText(), Does.Contain($"not required of {damaged}, whose files were damaged"));
     }
 

@@ -67,8 +67,12 @@ public sealed class BlackBoxRunTests
     [TestCase("S07", Description = "long absence")]
     [TestCase("Q06", Description = "late replies")]
     [Slow]
-    public void A_few_default_runs_find_the_mutant(string mutant) =>
-        Assert.That(Enumerable.Range(1, 5).Any(seed => Run(Default with { Seed = seed }, mutant).Verdict.Validity == Validity.Invalid));
+    public void At_least_two_of_ten_default_runs_find_the_mutant(string mutant)
+    {
+        var verdicts = Enumerable.Range(1, 10).Select(seed => Run(Default with { Seed = seed }, mutant).Verdict.Validity);
+
+        Assert.That(verdicts.Where(validity => validity == Validity.Invalid).Take(2).Count(), Is.EqualTo(2));
+    }
 
     [Test, Slow]
     public void A_majority_that_elects_no_leader_is_detected_although_the_healed_cluster_recovers()
