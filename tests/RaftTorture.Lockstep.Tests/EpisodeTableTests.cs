@@ -33,6 +33,18 @@ internal sealed class EpisodeTableTests
     public void No_single_fault_and_no_fault_sequence_fails_on_a_correct_design(string habit) => AssertNoFailure(habit, episodes: 2000);
 
     [Test]
+    public void A_cluster_may_remove_an_unreachable_node_before_the_operator_asks_for_it()
+    {
+        var system = CorrectForEpisodes.Single(each => each.Name == "a silent voter is removed") with { HasOperator = true };
+        const string faults = "all-power-cut at disk 1, hold-both third +3, isolate same +6, lost third +5";
+
+        var (_, trial, _) = RunEpisodes(system, system.Measure(), [Episode.Parse($"members/leader-removes clients=2: {faults}")], seed: 1);
+
+        Assert.That(trial.Conductor.WhyInconclusive, Is.Null);
+        Assert.That(trial.SkippedChecks.Select(each => each.Waiver), Does.Contain(Waivers.CommandBlocked.Id));
+    }
+
+    [Test]
     public void Half_delivered_traffic_does_not_overtake_earlier_bytes_of_its_connection()
     {
         const string walk = "walk/three: read leader +0, requests leader +0, writes third +0, half-delivered third +3";

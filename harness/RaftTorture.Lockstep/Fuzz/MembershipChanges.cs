@@ -276,8 +276,13 @@ internal sealed class MembershipChanges(Conductor c)
             return Start(replacement); // Once the only voter has added a second, it cannot commit without that node.
         if (ClusterActions.LeaderAmong(ActiveNodes) is not { } leader || !IsCommitted(leader))
             return false;
-        SetupFailedException.Require(
-            replacement is { Stage: not Stage.Removing } or { Attempts: > 0 }, $"{node} is not a member, although nobody removed it");
+        if (replacement is { Stage: Stage.Removing, Attempts: 0 })
+        {
+            // A cluster may remove an unreachable node by itself, before the operator has asked for that.
+            SetupFailedException.Require(node.WasUnreachable, $"{node} is not a member, although nobody removed it");
+            throw GiveUp(Waivers.CommandBlocked, "a membership change", $"the cluster removed {node} while it was unreachable");
+        }
+
         var list = c.Cluster.AskMembers(leader.Name)!;
         c.AddToTimeline($"The configuration on {leader} has {list}, and {leader} acknowledges a write.");
         replacement.Evidence = $"{leader} has acknowledged a write while it listed the {list}";
