@@ -26,6 +26,14 @@ public class NodeEvidenceTests
     }
 
     [Test]
+    public void Lines_that_differ_only_in_the_id_of_an_ASP_NET_request_are_one_repeated_line()
+    {
+        var found = RepeatedLine.Find([.. Repeat("n1", 0, 200, 1, n => $"Request 0HNRAB44EPDS{(char)('A' + (n % 22))}:{n:X8} failed")]);
+
+        Assert.That(found.Select(line => line.All.Count), Is.EqualTo(new[] { 200 }));
+    }
+
+    [Test]
     public void A_gap_in_time_ends_a_burst_of_repeated_log_lines()
     {
         var found = RepeatedLine.Find([.. Repeat("n1", 0, 40, 10, _ => "retry"), .. Repeat("n1", 9_000, 70, 10, _ => "retry")]).Single();

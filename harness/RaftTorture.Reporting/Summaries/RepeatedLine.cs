@@ -60,8 +60,9 @@ public sealed partial record RepeatedLine(string Node, Repetitions All, Repetiti
         }
     }
 
-    /// <summary>Hexadecimal ids, and numbers with their fractions and units of time.</summary>
-    [GeneratedRegex(@"\b(0x)?[0-9a-f]*\d[0-9a-f]*\b(?!\.\d)|\d+(\.\d+)*((ns|µs|us|ms|s)\b)?", RegexOptions.ExplicitCapture)]
+    /// <summary>Long ids in capitals as in ASP.NET, hexadecimal ids, and numbers with their fractions and units of time.</summary>
+    [GeneratedRegex(
+        @"\b\d[0-9A-Z]{7,}\b(?!\.\d)|\b(0x)?[0-9a-f]*\d[0-9a-f]*\b(?!\.\d)|\d+(\.\d+)*((ns|µs|us|ms|s)\b)?", RegexOptions.ExplicitCapture)]
     private static partial Regex Number();
 
     private readonly record struct Tally(Repetitions All, Repetitions Current, Repetitions Longest)
