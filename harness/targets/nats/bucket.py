@@ -143,10 +143,16 @@ def monitor(host: str, port: str, path: str) -> dict:
     return json.loads(body) if head.split()[1:2] == [b"200"] else {}
 
 
+def is_led_by(node: str, stream: dict) -> bool:
+    """A restarted server names itself as the leader until it has started the stream's Raft group, but lists no other replica."""
+    cluster = stream.get("cluster", {})
+    return cluster.get("leader") == node and ("replicas" in cluster or stream["config"]["num_replicas"] == 1)
+
+
 def role(host: str, port: str, node: str) -> str:
     """The node's role and term in the stream's Raft group, and the stream's last sequence number. The term is 0 without /raftz."""
     try:
-        accounts = monitor(host, port, "/jsz?accounts=true&streams=true").get("account_details", [])
+        accounts = monitor(host, port, "/jsz?accounts=true&streams=true&config=true").get("account_details", [])
         groups = monitor(host, port, "/raftz?acc=$G").get("$G", {})
     except (OSError, ValueError) as failure:
         return f"FAIL {failure}"
@@ -156,7 +162,7 @@ def role(host: str, port: str, node: str) -> str:
         group = next(iter(groups.values()))
         leads, term = group["state"] == "LEADER", group["term"]
     else:
-        leads, term = any(stream.get("cluster", {}).get("leader") == node for stream in streams), 0
+        leads, term = any(is_led_by(node, stream) for stream in streams), 0
     return f"{'LEADER' if leads else 'FOLLOWER'} {term} {applied}".strip()
 
 
