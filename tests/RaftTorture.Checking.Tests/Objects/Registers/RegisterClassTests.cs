@@ -43,6 +43,12 @@ internal sealed class RegisterClassTests
     public void A_write_is_a_duplicate_apply_only_if_it_may_have_been_retried(ViolationClass kind, string end, string after) =>
         AssertClass(kind, $"1 invoke write k 1\n{end}\n3 invoke read k\n3 ok 1\n2 invoke write k 2\n2 ok\n3 invoke read k\n3 ok 1\n{after}");
 
+    [TestCase(ViolationClass.DuplicateApply, 7)]
+    [TestCase(ViolationClass.LostWrite, 2)]
+    public void An_unknown_cas_is_a_duplicate_apply_only_if_the_key_returned_to_its_expected_value(ViolationClass kind, int newer) =>
+        AssertClass(kind, "2 invoke write k 7\n2 ok\n1 invoke cas k [7,1]\n1 info\n3 invoke read k\n3 ok 1\n"
+            + $"2 invoke write k {newer}\n2 ok\n3 invoke read k\n3 ok 1\n4 invoke read k\n4 ok 1");
+
     [TestCase("3 invoke cas k [1,4]\n3 ok", "1 was written only once", TestName = "Two_cas_on_a_value_written_once_are_a_lost_update")]
     [TestCase("3 invoke cas k [1,4]\n2 invoke write k 1\n2 ok\n4 invoke cas k [1,5]\n3 ok\n4 ok", "1 cannot have been the value",
         TestName = "Three_cas_on_a_value_written_twice_are_a_lost_update")]

@@ -137,8 +137,10 @@ internal sealed class ReappearedValue
     /// <summary>Why the write of the old value may have taken effect twice; null if there is no indication.</summary>
     private string? WhyTwice() => _evidence.OnlyWriter(_passed.Value) switch
     {
+        // A cas can take effect again only if the key has returned to the value that it expects.
+        { } writer when writer.Expected() is { } expected && expected != Newest => null,
         { IsUnknown: true, F: var f } => $"is back, as if its {f}, whose outcome is unknown, had taken effect twice",
-        { IsOk: true } writer when writer.Expected() is { } expected && expected == Newest =>
+        { IsOk: true } writer when writer.Expected() is not null =>
             $"is back, as if the cas {writer.Argument.Shown()} had taken effect twice",
         { IsOk: true, F: RegisterHistory.WriteF } writer when writer.CompletedAt > _newest.CompletedAt =>
             "is back, as if its write, which was still open then, had taken effect twice",
