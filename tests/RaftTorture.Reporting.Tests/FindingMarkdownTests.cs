@@ -77,6 +77,22 @@ public class FindingMarkdownTests
     }
 
     [Test]
+    public void The_disk_calls_of_a_stuck_follower_come_first_although_all_nodes_lost_power()
+    {
+        var record = new ScriptedRun().Write("n1", "x", 1, at: 11).Recorded() with
+        {
+            Receipts = [new(FaultKind.Power, "", "", false, true, "", 12 * Second, 12 * Second) { Nodes = ["n1", "n2", "n3"] }],
+            Phases = [new(Phase.Done, 13 * Second)],
+        };
+        var seen = Occurrence.At("", "", "") with { Id = "a", Title = "Stuck", Story = ["Finding: n3 is stuck; n2, its leader, logs."] };
+        var calls = record.Plan.Nodes.ToDictionary(node => node, node => Calls($"fsync log-of-{node}"));
+
+        var text = FindingMarkdown.Render(seen, "etcd", "repeat it", new FailedTest(seen, record) { DiskCalls = calls });
+
+        Assert.That(text.Split('\n').Where(line => line.Contains("log-of-")).Select(line => line[^2..]), Is.EqualTo(["n3", "n2"]));
+    }
+
+    [Test]
     public void A_rare_line_and_an_error_are_chosen_from_a_log_of_routine_lines()
     {
         var routine = Enumerable.Range(0, 300).Select(n => $"tick {(char)('g' + (n % 15))}{(char)('g' + (n % 2))}");

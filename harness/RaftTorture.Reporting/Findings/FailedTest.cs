@@ -64,6 +64,13 @@ internal sealed class FailedTest
     /// <summary>The disk calls of each node since the cluster started. Only lockstep records them.</summary>
     public IReadOnlyDictionary<string, LoggedDiskCall[]> DiskCalls { get; init; } = new Dictionary<string, LoggedDiskCall[]>();
 
+    /// <summary>Returns all nodes: first <see cref="Node"/>, and then those that the finding's sentence names, in its order.</summary>
+    public List<string> NodesByRelevance()
+    {
+        var named = Timeline[^1].Split(' ').Select(word => word.TrimEnd(',', ':', ';', '.')).Prepend(Node);
+        return [.. named.OfType<string>().Where(Record.Plan.Nodes.Contains).Union(Record.Plan.Nodes)];
+    }
+
     /// <summary>Whether a moment belongs to a step that injects the first fault or tests the rule.</summary>
     public bool IsDecisive(long timeNs) => _steps.Find(step => timeNs <= step.EndNs) is { IsDecisive: true };
 

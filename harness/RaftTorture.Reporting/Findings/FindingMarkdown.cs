@@ -72,7 +72,7 @@ internal sealed class FindingMarkdown
             ]);
         }
 
-        var nodes = test.Record.Plan.Nodes.OrderBy(node => node != test.Node).ToList();
+        var nodes = test.NodesByRelevance();
         var calls = nodes.Select(node => (node, DiskCallListing.Lines(test, node))).Where(each => each.Item2 is not []).Take(MaxListings);
         Listings("File system calls", calls, "These calls changed or fsynced the node's data. Writes to mapped memory are not seen.");
         Listings("Log lines", nodes.Select(node => (node, RelevantLines.Of(test, node))), "These are the errors and the rarest lines.");
