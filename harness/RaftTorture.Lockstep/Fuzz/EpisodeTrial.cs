@@ -219,7 +219,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
         }
         catch (SetupFailedException failed)
         {
-            Conductor.AddToTimeline(failed.LacksPrerequisite ? $"The activity {failed.Message}." : $"{failed.Message}.");
+            Conductor.AddToTimeline(failed.LacksPrerequisite ? $"The activity {failed.Message}." : $"The setup ends: {failed.Message}.");
             return failed;
         }
     }
