@@ -59,7 +59,7 @@ public sealed class ScorecardTests : ScriptFixture
     }
 
     [Test]
-    public void The_write_flag_changes_only_the_nine_table_rows_of_each_page()
+    public void The_write_flag_changes_only_the_eleven_table_rows_of_each_page()
     {
         string[] pages = ["README.md", "docs/findings/what-it-finds.md"];
         Array.ForEach(pages, Copy);
@@ -68,7 +68,7 @@ public sealed class ScorecardTests : ScriptFixture
         Assert.That(Script("run", "--write").ExitCode, Is.Zero);
 
         var after = pages.SelectMany(page => File.ReadAllLines(PathOf(page))).ToArray();
-        Assert.That((after.Length, after.Zip(before).Count(line => line.First != line.Second)), Is.EqualTo((before.Length, 18)));
+        Assert.That((after.Length, after.Zip(before).Count(line => line.First != line.Second)), Is.EqualTo((before.Length, 22)));
     }
 
     [TestCase("3 of 3", "a", "still-failing", 0)]
