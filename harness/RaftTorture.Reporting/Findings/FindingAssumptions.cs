@@ -45,8 +45,8 @@ internal static class FindingAssumptions
 
         yield return ("Network", "Messages between nodes may be delayed, or lost together with their connection. None is changed, "
             + "duplicated, or reordered within a connection.");
-        yield return ("Clocks", "The nodes take turns, so a node's clock may lag as if it had been paused. It almost stands still while "
-            + "the node works, so even an fsync seems to take microseconds. No clock goes backwards.");
+        yield return ("Clocks", "The nodes take turns, so a node's clock may lag as if it had been paused. It may also stand still while "
+            + "the node works, so that even an fsync seems to take no time. No clock goes backwards.");
         if (test.HasEarlierTests)
             yield return ("State", "Other tests had run on the same cluster before. The command below repeats those that may be needed.");
     }
