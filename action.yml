@@ -13,6 +13,9 @@ inputs:
   arguments:
     description: "With `system`, further flags of `validate`. Otherwise any command, such as `campaign plan.yaml`; `run` if empty."
     default: ""
+  shard:
+    description: With `system`, the part of the validation that this job runs, such as 2/4; or `merge` for the job that joins the parts.
+    default: ""
   store:
     description: The folder for reports and logs, in the workspace.
     default: raft-torture-store
@@ -24,7 +27,7 @@ inputs:
     default: "false"
 outputs:
   verdict:
-    description: valid, invalid, unknown, or error.
+    description: valid, invalid, unknown, or error. A complete shard has `deferred`.
     value: ${{ steps.torture.outputs.verdict }}
 runs:
   using: composite
@@ -67,6 +70,8 @@ runs:
       env:
         SYSTEM: ${{ inputs.system }}
         ARGUMENTS: ${{ inputs.arguments }}
+        SHARD: ${{ inputs.shard }}
+        ARTIFACT: ${{ inputs.artifact }}
         JOB_INDEX: ${{ strategy.job-index }}
     - if: ${{ inputs.system != '' }}
       uses: actions/cache/restore@v5
@@ -74,6 +79,12 @@ runs:
         path: ${{ steps.trend.outputs.path }}
         key: ${{ steps.trend.outputs.key }}-${{ github.run_id }}-${{ github.run_attempt }}
         restore-keys: ${{ steps.trend.outputs.key }}-
+    - if: ${{ inputs.system != '' && inputs.shard == 'merge' }}
+      uses: actions/download-artifact@v7
+      with:
+        pattern: ${{ steps.trend.outputs.shards }}-*
+        merge-multiple: true
+        path: ${{ inputs.store }}
     - id: torture
       shell: bash
       # exec is needed because the runner signals a cancellation only to this process.
@@ -81,12 +92,13 @@ runs:
       env:
         SYSTEM: ${{ inputs.system }}
         BUDGET: ${{ inputs.budget }}
+        SHARD: ${{ inputs.shard }}
         TREND: ${{ steps.trend.outputs.path }}
         ARGUMENTS: ${{ inputs.arguments }}
         AS_ROOT: ${{ inputs.sudo }}
         RAFTTORTURE_STORE: ${{ inputs.store }}
-    # Saved whatever the verdict, and after a cancellation, so that the next run knows this run's findings.
-    - if: ${{ always() && steps.trend.outputs.path != '' }}
+    # Saved whatever the verdict, and after a cancellation, so that the next run knows this run's findings. Shards only read it.
+    - if: ${{ always() && steps.trend.outputs.path != '' && (inputs.shard == '' || inputs.shard == 'merge') }}
       uses: actions/cache/save@v5
       with:
         path: ${{ steps.trend.outputs.path }}
@@ -99,6 +111,7 @@ runs:
         ARTIFACT: ${{ inputs.artifact }}
         JOB_INDEX: ${{ strategy.job-index }}
         JOB_TOTAL: ${{ strategy.job-total }}
+        SHARD: ${{ inputs.shard }}
         RAFTTORTURE_STORE: ${{ inputs.store }}
     - if: ${{ always() && steps.evidence.outputs.path != '' }}
       uses: actions/upload-artifact@v6

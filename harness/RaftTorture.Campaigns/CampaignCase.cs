@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using RaftTorture.Lockstep;
+using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
@@ -31,6 +33,16 @@ public sealed record CampaignCase(int Number, string World, string System, strin
     /// <summary>The time that the schedule of a validation gives the case when it starts; null before that.</summary>
     public int? TimeLimitSeconds { get; init; }
 
+    /// <summary>How much of the validation's budget was used when the case started; null before that.</summary>
+    public double? StartSeconds { get; init; }
+
+    /// <summary>The shard whose rules, activities or crash points the case tests; null for all of them.</summary>
+    public Shard? Part { get; init; }
+
+    /// <summary>For the search: what is known about each activity, by its id.</summary>
+    [JsonInclude]
+    internal IReadOnlyDictionary<string, ActivityMemory>? Memory { get; init; }
+
     /// <summary>Whether the case runs a second time, and alone, because its first attempt was inconclusive.</summary>
     public bool IsRepeat { get; init; }
 
@@ -43,7 +55,7 @@ public sealed record CampaignCase(int Number, string World, string System, strin
     /// <summary>For a case of <c>rules</c>: the tests that passed earlier in this validation, and need not run again.</summary>
     public IReadOnlyList<LedgerEntry> Passed { get; init; } = [];
 
-    /// <summary>The ids of expected or explained findings, with which a case of <c>fuzz</c> compares its failures.</summary>
+    /// <summary>The ids of expected or explained findings, with which the replays of <c>fuzz</c> compare their failures.</summary>
     public IReadOnlyList<string> Explained { get; init; } = [];
 
     /// <summary>

@@ -65,6 +65,16 @@ public sealed record CampaignPlan
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? Tried { get => field ?? Defaults?.Tried; init; }
 
+    /// <summary>For each activity, the <see cref="Lockstep.Fuzz.ActivityMemory.Ages"/> of its fault classes; null for none.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyDictionary<string, IReadOnlyDictionary<string, int>>? ClassAges { get => field ?? Defaults?.ClassAges; init; }
+
+    /// <summary>Between how many shards a validation is divided; null for one, and in plans of earlier versions.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal int? Shards { get => Defaults is { Methods: not null } begun ? begun.Shards : field; init; }
+
     /// <summary>The methods of a <see cref="Validation"/>; null for any other campaign. A plan file cannot set them.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -136,8 +146,8 @@ public sealed record CampaignPlan
     /// Returns the plan with the tests that earlier validations have tried, which then run last. It is unchanged if it names its first
     /// seed.
     /// </summary>
-    internal CampaignPlan ContinueAfter(IReadOnlyList<string>? tried) =>
-        _firstSeed is null && tried is not null ? this with { Defaults = (Defaults ?? new()) with { Tried = tried } } : this;
+    internal CampaignPlan ContinueAfter(IReadOnlyList<string>? tried, IReadOnlyDictionary<string, IReadOnlyDictionary<string, int>>? ages) =>
+        _firstSeed is null ? this with { Defaults = (Defaults ?? new()) with { Tried = tried, ClassAges = ages } } : this;
 
     public bool IsControl(string system) => Controls.Contains(system);
 

@@ -65,6 +65,22 @@ public sealed record CaseResult(int Case, Validity Validity)
     /// <summary>Why the run has passed without showing that a finding is fixed; null if it counts, or has not passed.</summary>
     internal string? WhyNoProofFor(KnownFinding known) => Validity == Validity.Valid ? Conditions?.WhyNotEnoughFor(known) : null;
 
+    /// <summary>Adds what earlier attempts of the same case have found, because the last line of a case sums up all of them.</summary>
+    /// <param name="keepsItems">Whether their rules or activities are kept too.</param>
+    internal CaseResult After(IEnumerable<CaseResult> journal, bool keepsItems)
+    {
+        var (details, earlier) = (Details ?? new(), journal.LastOrDefault(line => line.Case == Case)?.Details ?? new());
+        details = details with
+        {
+            Occurrences = [.. details.Occurrences.UnionBy(earlier.Occurrences, seen => (seen.Where, seen.Id, seen.Cause.Id))],
+            Items = keepsItems ? [.. details.Items, .. earlier.Items.Select(WithoutSupersededSteps)] : details.Items,
+        };
+        return this with { Validity = details.Occurrences.Count > 0 ? Validity.Invalid : Validity, Details = details };
+
+        TestedItem WithoutSupersededSteps(TestedItem item) =>
+            Details?.Items.Any(later => later.Name == item.Name && later.Counted is not null) is true ? item with { Counted = null } : item;
+    }
+
     /// <summary>Returns a copy in which every path is changed.</summary>
     public CaseResult WithPaths(Func<string, string> change) => this with
     {

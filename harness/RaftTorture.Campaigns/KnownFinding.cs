@@ -147,7 +147,7 @@ public sealed record KnownFinding(string World, string System, string Signature,
             Rule = rule,
             Trial = Number("--trial"),
             AfterRules = [.. flags["--after-rule"].SelectMany(tests => tests.Split(','))],
-            RepeatShare = isRetest || IsSaved ? 1 : ValidationSchedule.RepeatShareOfReplays,
+            RepeatShare = isRetest || IsSaved ? 1 : Validation.RepeatShare,
             SnapshotThreshold = Number("--snapshot-threshold"),
             Trigger = rule is not null && mayNeedPowerCut ? new(TriggerClass.PowerCut, IsTested: false)
                 : IsSaved || Method == Campaigns.Method.Rules || Trigger is { IsTested: true } ? Trigger : null,

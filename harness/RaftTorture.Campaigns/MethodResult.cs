@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
+using RaftTorture.Lockstep.Fuzz;
 
 namespace RaftTorture.Campaigns;
 
@@ -89,4 +90,14 @@ public sealed record TestedItem(string Name, Validity Validity, string Why)
     /// <summary>The fault classes of the activity; null for other items, and in journals of earlier versions.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ClassCoverage? Coverage { get; init; }
+
+    /// <summary>The state of each of those classes, by its key; null if there is none, and in journals of earlier versions.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyDictionary<string, ClassState>? Classes { get; init; }
+
+    /// <summary>The steps of the activity, from which an interrupted search continues; null if they were not counted.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal CountedSteps? Counted { get; init; }
 }

@@ -1,4 +1,5 @@
 using RaftTorture.Lockstep;
+using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Faults.Paced;
 
 namespace RaftTorture.Campaigns;
@@ -39,4 +40,46 @@ public static class TriedTests
 
     private static IEnumerable<string> Read(CampaignPlan plan, string label) => (plan.Tried ?? [])
         .Where(line => line.StartsWith(label, StringComparison.Ordinal)).SelectMany(line => line[label.Length..].Split(", "));
+}
+
+/// <summary>
+/// The single faults that the validations so far have tried, in one text for each activity:
+/// <c>catch-up/behind: lost m1 m4, power-cut d2 e</c>.
+/// </summary>
+public static class TriedFaults
+{
+    /// <summary>Lists the faults that a validation and those before it have tried.</summary>
+    /// <returns>Null if all faults have been tried, so that the next validation starts over.</returns>
+    public static IReadOnlyList<string>? After(ValidationSummary validation)
+    {
+        var activities = validation.Coverage.Activities;
+        if (activities.Count > 0 && validation.MissingShards is [] && !activities.Any(item => item.LackedTime))
+            return null;
+        var pairs = Episodes(validation.Plan.Tried).Union(activities.SelectMany(item => item.Tried)).Select(Episode.Parse);
+        return [.. pairs.GroupBy(episode => episode.Activity, episode => episode.Faults[0]).Select(Write)];
+
+        static string Write(IGrouping<Activity, FaultAt> tried) => $"{tried.Key}: " + string.Join(
+            ", ", tried.GroupBy(each => each.Kind, each => Shorten(each.Step)).Select(same => $"{same.Key} {string.Join(' ', same)}"));
+
+        static string Shorten(StepId step) => step == StepId.End ? "e" : $"{$"{step}"[0]}{step.Number}";
+    }
+
+    /// <summary>Expands the stored texts into episodes. It skips episodes that a later version wrote and this one does not know.</summary>
+    internal static IEnumerable<string> Episodes(IReadOnlyList<string>? texts) =>
+        from text in texts ?? []
+        let parts = text.Split(": ", 2)
+        from words in parts[^1].Split(", ").Select(accident => accident.Split(' '))
+        from step in words.Skip(1)
+        let at = step switch
+        {
+            ['m', .. var n] => $"message {n}",
+            ['r', .. var n] => $"repeat {n}",
+            ['d', .. var n] => $"disk {n}",
+            ['s', .. var n] => $"sync-write {n}",
+            "e" => "end",
+            _ => step,
+        }
+        let episode = $"{parts[0]}: {words[0]} at {at}"
+        where Episode.WhyInvalid(episode) is null
+        select episode;
 }

@@ -1,4 +1,3 @@
-using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
@@ -17,10 +16,7 @@ public enum Method
 }
 
 /// <summary>The campaign of <c>validate</c>: its cases, which depend only on the plan.</summary>
-/// <remarks>
-/// It has rounds of the rules, a search of <c>fuzz</c> and some paced runs, each with new seeds. <see cref="ValidationSchedule"/> fits them
-/// into the budget.
-/// </remarks>
+/// <remarks>There are more cases than any budget allows. <see cref="ValidationSchedule"/> takes as many as it needs.</remarks>
 public static class Validation
 {
     public const int DefaultMinutes = 10, MaxMinutes = 7 * 24 * 60;
@@ -31,13 +27,20 @@ public static class Validation
     /// <summary>The flag that ends the whole validation at the first finding.</summary>
     public const string StopFlag = "--stop-at-violation";
 
-    /// <summary>A round has two real-time tests for each cluster size.</summary>
-    private const int RunsOfRound = 6;
+    /// <summary>A GitHub matrix has at most this many jobs.</summary>
+    public const int MaxShards = 256;
 
-    /// <summary>
-    /// The time that is reserved for the other methods. Slow rules may use the rest, because the verdict depends on each rule.
-    /// </summary>
-    private const int SecondsBesideRules = 300;
+    /// <summary>The share of the budget for the replays, and for the crash points. With one job, the search gets at least as much.</summary>
+    internal const double ListShare = 0.35;
+
+    /// <summary>The share of the replays' time in which a finding may be replayed more than once. The rules need the rest.</summary>
+    internal const double RepeatShare = 4.0 / 7;
+
+    /// <summary>The longest time for shrinking one real-time test.</summary>
+    public static readonly TimeSpan MaxShrinkTime = TimeSpan.FromMinutes(15);
+
+    /// <summary>Cases are numbered in blocks with this many real-time tests, two of each cluster size. Journals depend on that.</summary>
+    private const int RunsOfBlock = 6;
 
     /// <param name="world">The world of the real-time tests.</param>
     /// <param name="methods">The methods that the system supports.</param>
@@ -50,29 +53,31 @@ public static class Validation
         BudgetMinutes = minutes is >= 1 and <= MaxMinutes
             ? minutes
             : throw new PlanException($"a budget of {minutes} minutes is out of range: give 1 to {MaxMinutes}, which is a week"),
-        Seeds = ((int)minutes + 8) * RunsOfRound, // This is more than the budget allows.
+        Seeds = ((int)minutes + 8) * RunsOfBlock, // This is more than the budget allows.
         Methods = [.. methods.Where(method => method != Method.Points || minutes >= MinutesForPoints)],
     };
 
+    /// <summary>Returns the plan of a validation whose work is divided between shards. It is the same in each of them.</summary>
+    /// <exception cref="PlanException">There are too many shards.</exception>
+    public static CampaignPlan Divide(CampaignPlan plan, Shard shard) => shard == Shard.Whole ? plan
+        : shard.Count <= MaxShards ? plan with { Shards = shard.Count }
+        : throw new PlanException($"a validation must have at most {MaxShards} shards, not {shard.Count}");
+
     public static string Word(this Method method) => method == Method.Check ? "target check" : $"{method}".ToLowerInvariant();
 
-    /// <summary>The time limit of a case, unless the budget has less left.</summary>
+    /// <summary>The usual time limit of a case. The schedule gives the search and the rules more if it can.</summary>
     public static int TimeLimitSeconds(CampaignPlan plan, Method method)
     {
         var budget = (int)(60 * plan.BudgetMinutes);
-        return method switch
-        {
-            Method.Rules => Math.Min(Math.Clamp(budget - SecondsBesideRules, budget * 35 / 100, budget / 2), 600),
-            Method.Fuzz => Math.Min(budget * 35 / 100, 900),
-            Method.Run or Method.Operations => Math.Min(budget * 15 / 100, 60),
-            _ => budget / 5,
-        };
+        return method is Method.Run or Method.Operations ? Math.Min(budget * 15 / 100, 60) : (int)Math.Round(budget * ListShare);
     }
 
     /// <summary>Lists the cases. Known findings follow <c>target check</c>, so that the time limit never makes one look fixed.</summary>
     internal static IEnumerable<CampaignCase> Cases(CampaignPlan plan)
     {
         var first = new CampaignCase(0, plan.Worlds[0], plan.Systems[0], null, null, plan.FirstSeed);
+        var shards = plan.Shards ?? 1;
+        var replays = (plan.Known ?? []).Where(finding => plan.Known!.First(finding.SharesReplayWith) == finding).ToList();
         var known =
             from finding in KnownFinding.InTurns(plan)
             where finding.Method != Method.Check
@@ -83,6 +88,7 @@ public static class Validation
                 Workload = finding.Workload,
                 Nemesis = finding.Nemesis,
                 Known = finding,
+                Turn = Math.Max(0, replays.FindIndex(finding.SharesReplayWith)) % shards,
             };
         if (plan.IsRetest)
         {
@@ -90,11 +96,11 @@ public static class Validation
             return Enumerable.Repeat(first with { Method = Method.Check }, checks).Concat(known);
         }
 
-        var runs = RunsOfRound * Math.Clamp((int)plan.BudgetMinutes / DefaultMinutes, 1, 4);
-        var rounds =
-            from round in Enumerable.Range(0, plan.Seeds / runs)
-            from each in Round(round).Index()
-            let number = (round * runs) + each.Item.Offset
+        var runs = RunsOfBlock * Math.Clamp((int)plan.BudgetMinutes / DefaultMinutes, 1, 4);
+        var blocks =
+            from block in Enumerable.Range(0, plan.Seeds / runs * shards)
+            from each in Block(block).Index()
+            let number = (block * runs) + each.Item.Offset
             let load = each.Item.Method == Method.Run ? LoadOf(plan, number) : null
             select first with
             {
@@ -102,20 +108,20 @@ public static class Validation
                 Seed = plan.FirstSeed + number,
                 Workload = load?.Workload,
                 Nemesis = load?.Nemesis,
-                Turn = round + each.Index,
+                Turn = block + each.Index,
             };
 
         // The operations run early, but are numbered last, so that the other cases have the same numbers in every version.
         var operations = OperationTest.Names.Select((name, n) => first with { Method = Method.Operations, Operation = name, Turn = n });
-        return known.Concat(rounds).Concat(operations).Prepend(first with { Method = Method.Check })
+        return known.Concat(blocks).Concat(operations).Prepend(first with { Method = Method.Check })
             .Where(each => each.Method is { } method && plan.Methods!.Contains(method));
 
-        (Method Method, int Offset)[] Round(int round) =>
+        (Method Method, int Offset)[] Block(int block) =>
         [
             (Method.Rules, 0),
             (Method.Fuzz, 0),
             .. Enumerable.Range(0, runs).Select(offset => (Method.Run, offset)),
-            .. round == 0 ? [(Method.Points, 0)] : Array.Empty<(Method, int)>(),
+            .. block < shards ? [(Method.Points, 0)] : Array.Empty<(Method, int)>(),
         ];
     }
 
@@ -135,45 +141,3 @@ public static class Validation
 /// <param name="Workload">Null for the default.</param>
 /// <param name="Nemesis">As for <c>--nemesis</c>; null for the default.</param>
 public sealed record RunLoad(string? Workload, string? Nemesis);
-
-/// <summary>
-/// The single faults that the validations so far have tried, in one text for each activity:
-/// <c>catch-up/behind: lost m1 m4, power-cut d2 e</c>.
-/// </summary>
-public static class TriedFaults
-{
-    /// <summary>Lists the faults that a validation and those before it have tried.</summary>
-    /// <returns>Null if all faults have been tried, so that the next validation starts over.</returns>
-    public static IReadOnlyList<string>? After(ValidationSummary validation)
-    {
-        var activities = validation.Coverage.Activities;
-        if (activities.Count > 0 && !activities.Any(item => item.LackedTime))
-            return null;
-        var pairs = Episodes(validation.Plan.Tried).Union(activities.SelectMany(item => item.Tried)).Select(Episode.Parse);
-        return [.. pairs.GroupBy(episode => episode.Activity, episode => episode.Faults[0]).Select(Write)];
-
-        static string Write(IGrouping<Activity, FaultAt> tried) => $"{tried.Key}: " + string.Join(
-            ", ", tried.GroupBy(each => each.Kind, each => Shorten(each.Step)).Select(same => $"{same.Key} {string.Join(' ', same)}"));
-
-        static string Shorten(StepId step) => step == StepId.End ? "e" : $"{$"{step}"[0]}{step.Number}";
-    }
-
-    /// <summary>Expands the stored texts into episodes. It skips episodes that a later version wrote and this one does not know.</summary>
-    internal static IEnumerable<string> Episodes(IReadOnlyList<string>? texts) =>
-        from text in texts ?? []
-        let parts = text.Split(": ", 2)
-        from words in parts[^1].Split(", ").Select(accident => accident.Split(' '))
-        from step in words.Skip(1)
-        let at = step switch
-        {
-            ['m', .. var n] => $"message {n}",
-            ['r', .. var n] => $"repeat {n}",
-            ['d', .. var n] => $"disk {n}",
-            ['s', .. var n] => $"sync-write {n}",
-            "e" => "end",
-            _ => step,
-        }
-        let episode = $"{parts[0]}: {words[0]} at {at}"
-        where Episode.WhyInvalid(episode) is null
-        select episode;
-}

@@ -1,5 +1,6 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
+using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Campaigns.English;
@@ -7,7 +8,7 @@ using static RaftTorture.Campaigns.English;
 namespace RaftTorture.Campaigns;
 
 /// <summary>What the methods of a validation have tested, summed over their cases. Replays of known findings do not count.</summary>
-internal sealed class ValidationCoverage(CampaignPlan plan, ILookup<Method, CaseResult> results, ValidationLedger ledger)
+internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<Method, CaseResult> results, ValidationLedger ledger)
 {
     public ILookup<Method, CaseResult> Results => results;
 
@@ -40,8 +41,11 @@ internal sealed class ValidationCoverage(CampaignPlan plan, ILookup<Method, Case
     public int? FaultsTried => Activities.Sum(item => item.Accidents.Values.Sum()) is var tried
         && (tried > 0 || Activities.Any(item => item.Pairs > 0)) ? tried : null;
 
-    /// <summary>The fault classes of the activities whose steps were counted. Journals of earlier versions have none.</summary>
-    public ClassCoverage Classes => ClassCoverage.Sum([.. Activities.Select(item => item.Coverage).OfType<ClassCoverage>()]);
+    /// <summary>The fault classes of the activities whose steps this validation or an earlier one has counted.</summary>
+    public FaultClasses FaultClasses => field ??=
+        new((plan.ClassAges?.IntersectBy(part.Activities, each => each.Key) ?? []).ToDictionary(), Activities);
+
+    public ClassCoverage Classes => field ??= FaultClasses.Total;
 
     /// <summary>The settings of the target file that lockstep has ignored.</summary>
     public IEnumerable<string> Notices => results.SelectMany(same => same).SelectMany(each => each.Details?.Warnings ?? []).Distinct();
@@ -63,6 +67,20 @@ internal sealed class ValidationCoverage(CampaignPlan plan, ILookup<Method, Case
 
     /// <summary>The results of a method, without the cases that could not run.</summary>
     public IReadOnlyList<CaseResult> ResultsOf(Method method) => [.. results[method].Where(each => each.Details?.IsLeftOut != true)];
+
+    /// <summary>Returns what a search that starts now must know about each activity.</summary>
+    public Dictionary<string, ActivityMemory> Memory() => part.Activities.ToDictionary(id => id, id =>
+    {
+        var item = Activities.FirstOrDefault(each => each.Name == id);
+        return new ActivityMemory
+        {
+            Ages = plan.ClassAges?.GetValueOrDefault(id) ?? ActivityMemory.None.Ages,
+            Counted = item?.Counted,
+            Classes = item?.Classes ?? ActivityMemory.None.Classes,
+            HasPassed = ledger[Method.Fuzz].IsDecided(id),
+            Inconclusive = [.. ledger[Method.Fuzz].InconclusiveOf(id).Select(entry => entry.Trial)],
+        };
+    });
 
     /// <summary>Suggests a budget in which every test could run, at the pace of the slowest method so far.</summary>
     public string BudgetAdvice()
@@ -105,12 +123,17 @@ internal sealed class ValidationCoverage(CampaignPlan plan, ILookup<Method, Case
         var (pairs, tried) = (same.Max(item => item.Pairs), same.SelectMany(item => item.Tried).Distinct().ToList());
         var combined = same.Sum(item => item.Combined);
         var counts = Count(tried.Count, "distinct fault") + (combined > 0 ? $" and {Count(combined, "random sequence")}" : "");
+        var classes = same.Select(item => item.Classes).Where(each => each is not null).SelectMany(each => each!)
+            .GroupBy(each => each.Key, each => each.Value).ToDictionary(states => states.Key, states => states.Max());
         return best with
         {
             Why = pairs > 0 && best.HasPassed ? $"no finding in {counts}" : failedSetup ?? best.Why,
             FailedSetup = failedSetup,
             Combined = combined,
-            Coverage = same.Select(item => item.Coverage).Where(each => each?.All > 0).MinBy(each => each!.Open),
+            Coverage = classes.Count > 0 ? ClassCoverage.Count(classes.Values)
+                : same.Select(item => item.Coverage).Where(each => each?.All > 0).MinBy(each => each!.Open),
+            Classes = classes.Count > 0 ? classes : null,
+            Counted = same.Select(item => item.Counted).FirstOrDefault(steps => steps is not null),
             LackedTime = same.All(item => item.LackedTime),
             Accidents = hits.ToDictionary(),
             Pairs = pairs,

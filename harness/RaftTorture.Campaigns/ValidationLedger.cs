@@ -12,13 +12,20 @@ internal sealed class ValidationLedger
     private readonly Dictionary<Method, Ledger> _ledgers;
 
     /// <param name="lines">Every line of the journal in order, including those of cases that were interrupted or repeated.</param>
-    public ValidationLedger(IReadOnlyList<(CampaignCase Case, CaseResult Result)> lines)
+    /// <param name="shard">The shard, or all of them together, of a validation that is divided; otherwise null.</param>
+    public ValidationLedger(IReadOnlyList<(CampaignCase Case, CaseResult Result)> lines, Shard? shard = null)
     {
         var repeated = lines.GroupBy(each => each.Case.Number).SelectMany(same => same.SkipLast(1)).Select(each => each.Result)
             .ToHashSet(ReferenceEqualityComparer.Instance);
         _ledgers = Enum.GetValues<Method>().ToDictionary(method => method, method => new Ledger(
             lines.Where(each => each.Case.Method == method)
                 .SelectMany(each => EntriesOf(each.Case, each.Result, isLastAttempt: !repeated.Contains(each.Result)))));
+        if (shard is not null)
+        {
+            _ledgers[Method.Rules] = WithAll(shard.Rules, this[Method.Rules]);
+            _ledgers[Method.Fuzz] = WithAll(shard.Activities, this[Method.Fuzz]);
+        }
+
         Combined = new(MainMethods.SelectMany(method => this[method].Entries));
         Occurrences = lines.OrderBy(each => each.Case.Number)
             .SelectMany(each => OccurrencesOf(each.Case, each.Result), (each, seen) => (each.Case, Seen: seen))
@@ -34,6 +41,17 @@ internal sealed class ValidationLedger
     public IEnumerable<TrialOutcome.Warned> Warnings => Combined.Warnings.Concat(this[Method.Operations].Warnings);
 
     public Ledger this[Method method] => _ledgers[method];
+
+    /// <summary>
+    /// Adds the subjects that no case has reported, or the passes of one shard would hide that another never began its rules. A method that
+    /// cannot run at all stays as it is.
+    /// </summary>
+    private static Ledger WithAll(IEnumerable<string> subjects, Ledger ledger) =>
+        ledger.AllLackPrerequisites && ledger.Entries.All(entry => entry.Subject == Ledger.WholeMethod) ? ledger : new([
+            .. subjects.Except(ledger.Entries.Select(entry => entry.Subject))
+                .Select(subject => new LedgerEntry(subject, new TrialOutcome.NotTriggered("its shard did not test it"))),
+            .. ledger.Entries,
+        ]);
 
     private static IEnumerable<LedgerEntry> EntriesOf(CampaignCase each, CaseResult result, bool isLastAttempt)
     {

@@ -9,10 +9,12 @@ public sealed record ValidationSummary : CampaignSummary
     internal ValidationSummary(CampaignPlan plan, Shard shard, CampaignResults journal) : base(plan, shard, journal)
     {
         var ended = Cases.Where(each => each.Result is not null).Select(each => (each.Case, Result: each.Result!)).ToList();
-        Ledger = new([.. journal.Results.Join(ended, line => line.Case, each => each.Case.Number, (line, each) => (each.Case, line))]);
+        var lines = journal.Results.Join(ended, line => line.Case, each => each.Case.Number, (line, each) => (each.Case, line));
+        Ledger = new([.. lines], plan.Shards is null ? null : shard);
         Replays = new(ended);
         Ids = new(Ledger, Known, Replays);
-        Coverage = new(plan, ended.Where(each => each.Case.Known is null).ToLookup(e => e.Case.Method!.Value, e => e.Result), Ledger)
+        var results = ended.Where(each => each.Case.Known is null).ToLookup(each => each.Case.Method!.Value, each => each.Result);
+        Coverage = new(plan, Part ?? Shard.Whole, results, Ledger)
         {
             Operations = [.. Cases.Where(each => each.Case.Operation is not null).Select(e => ToItem(e.Case.Operation!, e.Result))],
         };
@@ -32,7 +34,7 @@ public sealed record ValidationSummary : CampaignSummary
 
     /// <summary>The retest result of each known finding, the worst first.</summary>
     public IEnumerable<RetestResult> Retests =>
-        from known in Known
+        from known in Replayed
         let id = Ids.SeenAs(known.Signature)
         let result = Retest.Decide(known, Replays.Of(known), Findings.FirstOrDefault(finding => finding.Id == id))
         orderby result.Status
@@ -63,6 +65,13 @@ public sealed record ValidationSummary : CampaignSummary
     internal FormerIds Ids { get; }
 
     internal IReadOnlyList<KnownFinding> Known => Plan.Known ?? [];
+
+    /// <summary>The known findings that this shard replays.</summary>
+    internal IReadOnlyList<KnownFinding> Replayed => field ??= Part is null ? Known
+        : [.. Known.Where(known => known.Method == Method.Check || Cases.Any(each => each.Case.Known == known))];
+
+    /// <summary>The shard whose rules, activities and crash points it tests; null for all. Shards of earlier versions had all.</summary>
+    internal Shard? Part => Plan.Shards is null || Shard == Shard.Whole ? null : Shard;
 
     /// <summary>The ids that a search compares its failures with. An expected finding that is fixed must not absorb a new one.</summary>
     internal IEnumerable<string> ExplainedIds => Findings.Where(finding => finding.Example.IsExplained).Select(finding => finding.Id)

@@ -98,7 +98,8 @@ internal sealed class ValidationVerdict(CampaignPlan plan, Shard shard, Validati
     /// <summary>A method whose prerequisites are missing need not pass, unless that leaves all of lockstep untested.</summary>
     private bool NeedsResult(Method method)
     {
-        var isPlanned = coverage.Results[method].Any() || (shard == Shard.Whole && plan.Methods!.Contains(method));
+        var hasEveryMethod = shard == Shard.Whole || plan.Shards is not null;
+        var isPlanned = coverage.Results[method].Any() || (hasEveryMethod && plan.Methods!.Contains(method));
         var hasLockstep = ledger[Method.Rules].HasDecidedSubject || ledger[Method.Fuzz].HasDecidedSubject;
         return method != Method.Check && isPlanned && !(ledger[method].AllLackPrerequisites && (hasLockstep || method == Method.Run));
     }

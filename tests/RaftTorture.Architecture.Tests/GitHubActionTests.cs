@@ -92,6 +92,30 @@ public sealed class GitHubActionTests
     }
 
     [Test]
+    public void The_shards_of_a_validation_share_a_trend_with_their_merge_which_finds_their_artifacts()
+    {
+        var (_, outputs) = Run(
+            "mkdir store; export GITHUB_WORKFLOW=w SYSTEM=a ARTIFACT=raft-torture",
+            "GITHUB_JOB=j JOB_INDEX=0 SHARD=1/2 ARGUMENTS=--rate=5 step trend", "GITHUB_JOB=j JOB_INDEX=1 SHARD=2/2 step trend",
+            "GITHUB_JOB=k SHARD=merge step trend", "SHARD=2/2 step evidence");
+
+        Assert.That(ValuesOf("key", outputs).Distinct().Count(), Is.EqualTo(1));
+        Assert.That(ValuesOf("name", outputs), Is.EqualTo(new[] { $"{ValuesOf("shards", outputs)[^1]}-2-of-2" }));
+    }
+
+    [TestCase("2/4", "deferred", "<validate><a><--budget><5><--trend><t/trend.jsonl><--shard><2/4><--defer-verdict><--out><store/run-7/shard-2>")]
+    [TestCase("merge", "valid", "<merge><store/run-7/shard-1><--out><store/run-7/merged><--trend><t/trend.jsonl>")]
+    public void A_shard_leaves_the_verdict_to_the_merge_of_this_runs_shards(string shard, string verdict, string arguments)
+    {
+        var (_, outputs) = Run(
+            Release.Replace("exit 1", "exit 0"), "step download", "mkdir -p t store/run-{6,7}/shard-1",
+            $"SYSTEM=a BUDGET=5 TREND=t ARGUMENTS= GITHUB_RUN_ID=7 SHARD={shard} step run");
+
+        Assert.That(ValuesOf("verdict", outputs), Is.EqualTo(new[] { verdict }));
+        Assert.That(File.ReadAllText(Path.Combine(_runner.FullName, "store/arguments")), Is.EqualTo(arguments));
+    }
+
+    [Test]
     public void The_default_artifact_name_is_different_for_each_job_and_step()
     {
         var (_, outputs) = Run(

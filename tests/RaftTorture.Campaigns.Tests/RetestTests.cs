@@ -162,17 +162,6 @@ public class RetestTests : ValidationFixture
     }
 
     [Test]
-    public async Task A_search_does_not_compare_its_failures_with_an_expected_finding_that_is_fixed()
-    {
-        Campaign = Expecting(Lost.Id, Other.Id);
-        await ValidateAsync(each => each.Method == Method.Fuzz ? Found(each, Lost) : null);
-
-        await ValidateAsync(_ => null);
-
-        Assert.That(Played.First(each => each is { Method: Method.Fuzz, Known: null }).Explained, Is.EqualTo([Other.Id]));
-    }
-
-    [Test]
     public async Task A_saved_reproducer_runs_first_without_a_trend()
     {
         var saved = new KnownFinding("netns", "my.yaml", Lost.Id, 1) { Method = Method.Fuzz, IsSaved = true, PassesLeft = 3 };

@@ -6,7 +6,8 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns.Tests;
 
-/// <summary>Runs a validation on a fake clock. Each case takes its whole time limit, and has the result that the test supplies.</summary>
+/// <summary>Runs a validation with one job on a fake clock. Each case has the result that the test supplies.</summary>
+/// <remarks>A case takes its whole time limit, except that the rules and the crash points are done after ten minutes.</remarks>
 public abstract class ValidationFixture
 {
     private protected static readonly TestedItem Held = new("one-vote", Validity.Valid, "seen");
@@ -80,8 +81,10 @@ public abstract class ValidationFixture
                 Method.Fuzz => Tested(each, Hit),
                 _ => ScriptedPlayer.Valid(each),
             };
-            seconds += each.Method == Method.Check || each.Replays.Count > 0 ? 0 : each.TimeLimitSeconds!.Value;
-            return result with { Seconds = seconds };
+            var taken = each.Method == Method.Check || each.Replays.Count > 0 ? 0
+                : Math.Min(each.TimeLimitSeconds!.Value, each.Method is Method.Rules or Method.Points ? 600 : int.MaxValue);
+            seconds += taken;
+            return result with { Seconds = taken };
         });
         var run = new CampaignRun(directory.Identity.Plan, directory.Identity.Shard, directory, _ => player, _ => { })
         {

@@ -20,16 +20,16 @@ public class ValidationOperationTests : ValidationFixture
     {
         var schedule = new ValidationSchedule(Campaign, Shard.Whole, [new(0, Validity.Valid)], () => TimeSpan.Zero)
         {
-            HasSlotForOperations = true,
+            ExtraSlots = 2,
         };
         var running = new List<CampaignCase>();
 
-        while (schedule.TakeNext(running, limit: 2) is { } next)
+        while (schedule.TakeNext(running, limit: 1) is { } next)
             running.Add(next);
         schedule.Add(running[1], new(running[1].Number, Validity.Valid) { Seconds = 200 });
 
-        Assert.That(running.Select(each => each.Method), Is.EqualTo([Method.Rules, Method.Operations, Method.Fuzz]));
-        Assert.That(schedule.TakeNext([running[0], running[2]], limit: 2)?.Operation, Is.EqualTo("single-node"));
+        Assert.That(running.Select(each => each.Method), Is.EqualTo([Method.Fuzz, Method.Operations, Method.Rules]));
+        Assert.That(schedule.TakeNext([running[0], running[2]], limit: 1)?.Operation, Is.EqualTo("single-node"));
     }
 
     [Test]

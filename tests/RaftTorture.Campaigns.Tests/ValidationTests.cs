@@ -20,7 +20,7 @@ public class ValidationTests : ValidationFixture
         var outcome = await PlayAsync(_ => null);
 
         Assert.That(Played.Select(each => each.Method).Distinct(), Is.EqualTo([Method.Check, Method.Rules, Method.Run, Method.Fuzz]));
-        Assert.That(Played.Sum(each => each.Method == Method.Check ? 0 : each.TimeLimitSeconds), Is.InRange(570, 600));
+        Assert.That(Played.Sum(each => each.Method == Method.Check ? 0 : each.TimeLimitSeconds), Is.InRange(600, 618));
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
         Assert.That(outcome.Summary, Does.Match(
             @"^no finding; 1 rule passed, 1 of 20 fault classes covered, \d runs? valid$"));
@@ -36,8 +36,7 @@ public class ValidationTests : ValidationFixture
         var runs = Played.FindAll(each => each.Method == Method.Run);
         Assert.That(runs.Select(each => each.Seed), Is.Unique);
         Assert.That(runs.Select(each => each.NodesIn(Campaign)).Distinct(), Is.EquivalentTo([3, 4, 5]));
-        Assert.That(
-            Played.Where(each => each.Method == Method.Fuzz).Select(each => each.Seed).ToList(), Is.Unique.And.Count.GreaterThan(3));
+        Assert.That(Played.Count(each => each.Method == Method.Fuzz), Is.EqualTo(1));
         Assert.That(Played.Count(each => each.Method == Method.Points), Is.EqualTo(1));
     }
 
@@ -116,15 +115,15 @@ public class ValidationTests : ValidationFixture
     }
 
     [Test]
-    public async Task A_later_fuzz_search_is_given_the_faults_that_were_tried_and_the_findings_so_far()
+    public void The_running_search_is_told_the_findings_of_the_rules()
     {
-        Campaign = PlanOf(240);
+        var schedule = SideBySide(() => TimeSpan.Zero);
+        var (rules, search) = BeginSweeps(schedule);
 
-        await PlayAsync(each => each.Method == Method.Rules ? Found(each, Broken("durable-vote", "a")) : null);
+        schedule.Add(rules, Found(rules, Broken("durable-vote", "a")));
 
-        var second = Played.Where(each => each.Method == Method.Fuzz).ElementAt(1);
-        Assert.That(second.Tried, Is.EqualTo(Hit.Tried));
-        Assert.That(second.Explained, Is.EqualTo(["durable-vote"]));
+        Assert.That(schedule.OrdersFor([search]).Explained, Is.EqualTo(["durable-vote"]));
+        Assert.That(schedule.OrdersFor([search]).HasFailed, Is.True);
     }
 
     [TestCase(true)]
@@ -159,15 +158,15 @@ public class ValidationTests : ValidationFixture
     [Test]
     public void The_fuzz_search_starts_with_the_rules_after_target_check_and_gets_the_whole_budget()
     {
-        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => TimeSpan.Zero);
+        var schedule = SideBySide(() => TimeSpan.Zero);
         var check = schedule.TakeNext([], limit: 3)!;
         Assert.That(schedule.TakeNext([check], limit: 3), Is.Null);
         schedule.Add(check, ScriptedPlayer.Valid(check));
 
-        var rules = schedule.TakeNext([], limit: 3)!;
-        var search = schedule.TakeNext([rules], limit: 3)!;
+        var search = schedule.TakeNext([], limit: 3)!;
+        var rules = schedule.TakeNext([search], limit: 3)!;
 
-        Assert.That((rules.Method, search.Method, search.TimeLimitSeconds), Is.EqualTo((Method.Rules, Method.Fuzz, 600)));
+        Assert.That((rules.Method, search.Method, search.TimeLimitSeconds), Is.EqualTo((Method.Rules, Method.Fuzz, 618)));
         Assert.That(schedule.TakeNext([rules, search], limit: 3), Is.Null);
     }
 
@@ -175,10 +174,10 @@ public class ValidationTests : ValidationFixture
     [TestCase(Validity.Unknown, "Rules Run Rules Rules Run")]
     public void Undecided_rules_are_retried_twice_after_the_first_run(Validity rule, string order)
     {
-        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => TimeSpan.Zero);
+        var schedule = SideBySide(() => TimeSpan.Zero);
         var ((next, search), methods) = (BeginSweeps(schedule), new List<Method?>());
 
-        for (; methods.Count < 5; methods.Add(next.Method), next = schedule.TakeNext([search], limit: 2)!)
+        for (; methods.Count < 5; methods.Add(next.Method), next = schedule.TakeNext([search], limit: 1)!)
             schedule.Add(next, next.Method == Method.Run ? ScriptedPlayer.Valid(next) : Tested(next, Held with { Validity = rule }));
 
         Assert.That(string.Join(' ', methods), Is.EqualTo(order));
@@ -188,15 +187,15 @@ public class ValidationTests : ValidationFixture
     public void Slow_rule_tests_pause_for_a_real_time_run_and_then_continue_without_repeating_passed_cases()
     {
         var now = TimeSpan.Zero;
-        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => now);
+        var schedule = SideBySide(() => now);
         var (rules, search) = BeginSweeps(schedule);
         var pass = new LedgerEntry("up-to-date", new TrialOutcome.Passed()) { Trial = "a shorter log" };
         schedule.Add(rules, new(rules.Number, Validity.Unknown) { Details = new() { Ledger = [pass], Items = [Late("up-to-date")] } });
-        var run = schedule.TakeNext([search], limit: 2)!;
+        var run = schedule.TakeNext([search], limit: 1)!;
         schedule.Add(run, ScriptedPlayer.Valid(run));
         now = TimeSpan.FromSeconds(400);
 
-        var rest = schedule.TakeNext([search], limit: 2)!;
+        var rest = schedule.TakeNext([search], limit: 1)!;
 
         Assert.That((rules.TimeLimitSeconds, run.Method, rest.TimeLimitSeconds), Is.EqualTo((270, Method.Run, 200)));
         Assert.That(rest.Passed, Is.EqualTo([pass]));
@@ -220,35 +219,33 @@ public class ValidationTests : ValidationFixture
         Assert.That(second.Validity, Is.EqualTo(Validity.Unknown));
     }
 
-    [TestCase(520, 60)]
-    [TestCase(540, null)]
-    public void A_further_run_begins_only_if_it_gets_its_whole_time(int elapsed, int? seconds)
+    [TestCase(450, 60)]
+    [TestCase(451, null)]
+    public void A_further_run_begins_only_if_it_could_be_repeated(int elapsed, int? seconds)
     {
         var now = TimeSpan.Zero;
-        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => now);
+        var schedule = SideBySide(() => now);
         var search = PassRulesAndRuns(schedule, runs: 1);
         now = TimeSpan.FromSeconds(elapsed);
 
-        Assert.That(schedule.TakeNext([search], limit: 2)?.TimeLimitSeconds, Is.EqualTo(seconds));
+        Assert.That(schedule.TakeNext([search], limit: 1)?.TimeLimitSeconds, Is.EqualTo(seconds));
     }
 
     [TestCase(6, Method.Run)]
     [TestCase(7, null)]
     public void Real_time_runs_are_limited_to_one_at_a_time_once_they_set_up_no_new_situation(int runs, Method? second)
     {
-        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => TimeSpan.Zero);
+        var schedule = SideBySide(() => TimeSpan.Zero);
         var search = PassRulesAndRuns(schedule, runs);
 
-        var run = schedule.TakeNext([search], limit: 3)!;
+        var run = schedule.TakeNext([search], limit: 2)!;
 
-        Assert.That((run.Method, schedule.TakeNext([search, run], limit: 3)?.Method), Is.EqualTo((Method.Run, second)));
+        Assert.That((run.Method, schedule.TakeNext([search, run], limit: 2)?.Method), Is.EqualTo((Method.Run, second)));
     }
 
-    [TestCase(1, 21)]
-    [TestCase(9, 240)]
-    [TestCase(9.5, 256)]
+    [TestCase(1, 27)]
     [TestCase(10, 270)]
-    [TestCase(240, 600)]
+    [TestCase(240, 6480)]
     public async Task With_one_job_the_rules_end_in_the_first_half_of_the_budget(double minutes, int seconds)
     {
         Campaign = PlanOf(minutes);
@@ -258,20 +255,20 @@ public class ValidationTests : ValidationFixture
         Assert.That(Played.First(each => each.Method == Method.Rules).TimeLimitSeconds, Is.EqualTo(seconds));
     }
 
-    [TestCase(Validity.Valid, Method.Run)]
-    [TestCase(Validity.Unknown, Method.Rules)]
-    public void With_one_job_undecided_rules_are_retried_before_another_real_time_run_starts(Validity rule, Method method)
+    [TestCase(Validity.Valid, "Rules Run Run Fuzz")]
+    [TestCase(Validity.Unknown, "Rules Run Rules Fuzz")]
+    public void With_one_job_undecided_rules_are_retried_before_another_real_time_run_and_the_search_comes_last(Validity rule, string order)
     {
-        var now = TimeSpan.Zero;
-        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => now);
-        var (rules, search) = BeginSweeps(schedule);
-        schedule.Add(rules, Tested(rules, new TestedItem("one-vote", rule, "seen")));
-        schedule.Add(search, Tested(search, Hit));
-        var run = schedule.TakeNext([], limit: 1)!;
-        schedule.Add(run, ScriptedPlayer.Valid(run));
-        now = TimeSpan.FromSeconds(500);
+        var (now, methods) = (0, new List<Method?>());
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [new(0, Validity.Valid)], () => TimeSpan.FromSeconds(now));
 
-        Assert.That(schedule.TakeNext([], limit: 1)!.Method, Is.EqualTo(method));
+        for (; schedule.TakeNext([], limit: 1) is { } next; methods.Add(next.Method))
+        {
+            now += next.Method == Method.Fuzz ? next.TimeLimitSeconds!.Value : methods.Count == 2 ? 200 : 100;
+            schedule.Add(next, next.Method == Method.Rules ? Tested(next, Held with { Validity = rule }) : ScriptedPlayer.Valid(next));
+        }
+
+        Assert.That(string.Join(' ', methods), Is.EqualTo(order));
     }
 
     [TestCase(600, false)]
@@ -391,7 +388,7 @@ public class ValidationTests : ValidationFixture
 
         Assert.That(
             (outcome.Validity, outcome.Reservations.Single()),
-            Is.EqualTo((Validity.Unknown, "run passed no test in 2 attempts: no kill")));
+            Is.EqualTo((Validity.Unknown, "run passed no test in 3 attempts: no kill")));
     }
 
     [Test]
@@ -593,12 +590,14 @@ public class ValidationTests : ValidationFixture
 
     private static TestedItem Late(string rule) => new(rule, Validity.Unknown, "the time was up") { LackedTime = true };
 
+    private ValidationSchedule SideBySide(Func<TimeSpan> clock) => new(Campaign, Shard.Whole, [], clock) { ExtraSlots = 1 };
+
     private static (CampaignCase Rules, CampaignCase Search) BeginSweeps(ValidationSchedule schedule)
     {
-        var check = schedule.TakeNext([], limit: 2)!;
+        var check = schedule.TakeNext([], limit: 1)!;
         schedule.Add(check, ScriptedPlayer.Valid(check));
-        var rules = schedule.TakeNext([], limit: 2)!;
-        return (rules, schedule.TakeNext([rules], limit: 2)!);
+        var search = schedule.TakeNext([], limit: 1)!;
+        return (schedule.TakeNext([search], limit: 1)!, search);
     }
 
     /// <returns>The search, which is still running.</returns>
@@ -606,7 +605,7 @@ public class ValidationTests : ValidationFixture
     {
         var (rules, search) = BeginSweeps(schedule);
         schedule.Add(rules, Tested(rules, Held));
-        foreach (var run in Enumerable.Range(0, runs).Select(_ => schedule.TakeNext([search], limit: 2)!))
+        foreach (var run in Enumerable.Range(0, runs).Select(_ => schedule.TakeNext([search], limit: 1)!))
             schedule.Add(run, ScriptedPlayer.Valid(run));
         return search;
     }

@@ -142,15 +142,15 @@ public class ValidationVerdictTests : ValidationFixture
     public void A_stall_on_an_overloaded_machine_is_rerun_alone_before_the_budget_ends(string repeat, Validity validity)
     {
         var (now, lines) = (TimeSpan.Zero, new List<CaseResult>());
-        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => now);
-        End(schedule.TakeNext([], limit: 2)!);
-        End(schedule.TakeNext([], limit: 2)!);
-        var search = schedule.TakeNext([], limit: 2)!;
-        var run = schedule.TakeNext([search], limit: 2)!;
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => now) { ExtraSlots = 1 };
+        End(schedule.TakeNext([], limit: 1)!);
+        var search = schedule.TakeNext([], limit: 1)!;
+        End(schedule.TakeNext([search], limit: 1)!);
+        var run = schedule.TakeNext([search], limit: 1)!;
         End(run, LateRun(run, "liveness", Validity.Invalid));
-        now = TimeSpan.FromSeconds(600 - run.TimeLimitSeconds!.Value);
+        now = TimeSpan.FromSeconds(search.TimeLimitSeconds!.Value - schedule.OrdersFor([search]).ReservedSeconds);
 
-        Assert.That(schedule.MustEnd(search), Is.True);
+        Assert.That(now.TotalSeconds + run.TimeLimitSeconds, Is.LessThan(600));
         End(search);
         var again = schedule.TakeNext([], limit: 2)!;
         Assert.That((again.Number, schedule.TakeNext([again], limit: 2)), Is.EqualTo((run.Number, (CampaignCase?)null)));

@@ -27,19 +27,22 @@ public sealed class ClusterAdmissionTests
     public void More_cores_admit_more_expensive_clusters() =>
         Assert.That(new ClusterAdmission(new(16, 64L << 30), new(3, 0.01)).Alone, Is.EqualTo(17));
 
-    [TestCase(1, 3)]
-    [TestCase(9, 1)]
-    public void Each_start_timeout_lowers_the_number_of_parallel_clusters_down_to_one(int reductions, int clusters) =>
-        Assert.That(new ClusterAdmission(TwoCores, new(0.05, 0.002)) { Reductions = reductions }.Alone, Is.EqualTo(clusters));
+    [TestCase(true, true, null, 2)]
+    [TestCase(true, true, 5, 3)]
+    [TestCase(true, false, null, 4)]
+    [TestCase(false, true, null, 4)]
+    [TestCase(false, true, 5, 5)]
+    public void The_search_makes_room_while_another_sweep_runs(bool isSearch, bool hasTwoSweeps, int? jobs, int clusters) => Assert.That(
+        new ClusterAdmission(TwoCores, new(0.05, 0.002)).LimitFor(isSearch, new() { HasTwoSweeps = hasTwoSweeps }, jobs), Is.EqualTo(clusters));
 
-    [TestCase(1, false, 0, false)]
-    [TestCase(1, true, 0, true)]
-    [TestCase(1, false, 1, true)]
-    [TestCase(10, false, 0, true)]
-    public void Only_a_busy_or_small_machine_gets_a_warning(double startSeconds, bool wasBusy, int reductions, bool warns)
+    [TestCase(1, false, false, false)]
+    [TestCase(1, true, false, true)]
+    [TestCase(1, false, true, true)]
+    [TestCase(10, false, false, true)]
+    public void Only_a_busy_or_small_machine_gets_a_warning(double startSeconds, bool wasBusy, bool wasOverloaded, bool warns)
     {
         var cost = new ClusterCost(startSeconds, 0.004) { WasMachineBusy = wasBusy };
 
-        Assert.That(new ClusterAdmission(TwoCores, cost) { Reductions = reductions }.Warning is not null, Is.EqualTo(warns));
+        Assert.That(new ClusterAdmission(TwoCores, cost).Warning(wasOverloaded) is not null, Is.EqualTo(warns));
     }
 }

@@ -355,6 +355,17 @@ internal sealed class EpisodeTableTests
     }
 
     [Test]
+    public void A_new_member_that_asks_a_node_with_an_outdated_member_list_is_started_again()
+    {
+        var system = Operated with { JoinsOnlyIfListedByAll = true, ListsAtCommit = true };
+        var profile = Operated.Measure() with { AddsBeforeStart = true };
+
+        var (verdict, _, _) = RunEpisodes(system, profile, [Episode.Parse("members/join: power-cut at end")], seed: 2);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+    }
+
+    [Test]
     public void The_acknowledgement_of_an_entry_is_a_step_although_it_looks_like_a_heartbeat_reply()
     {
         var steps = RunEpisodes(Operated, "transfer/behind").Trial.Outcomes.Single().Steps;

@@ -12,7 +12,7 @@ internal sealed class FragileLinkTests
     [Test]
     public void Calibration_detects_immediate_step_down_late_role_reports_and_keepalives_without_false_positives()
     {
-        MemorySystem[] systems = [.. Correct, QuickToResign, WithKeepalives];
+        MemorySystem[] systems = [.. Correct, QuickToResign, WithKeepalives, WithKeepalives with { CampaignsWithSilentLinks = true }];
 
         Assert.That(systems.Where(each => each.Measure().StepsDownAtOnce), Is.EqualTo([QuickToResign]));
         Assert.That(systems.Where(each => each.Measure().ShowsRoleAfterCommit), Is.EqualTo([QuickToResign]));

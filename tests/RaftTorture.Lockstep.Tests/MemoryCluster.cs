@@ -403,6 +403,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     {
         if (_system.JoinsOnlyWithAllMembers && _nodes.Keys.Any(other => other != node && Leader?.Members?.Has(other) is false))
             return "member count is unequal";
+        if (_system.JoinsOnlyIfListedByAll && _nodes.Values.Any(other => other.Members?.Has(node) is false))
+            return "the cluster does not know this member";
         Step(_nodes[node].Start);
         return null;
     }

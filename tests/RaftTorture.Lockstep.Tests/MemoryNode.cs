@@ -215,7 +215,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     {
         var before = NowMs;
         _ns += ns;
-        if (IsWaiting || (system.NeedsHealthyLinks && IsUp && !Leads && !_mayCampaign))
+        if (IsWaiting || (system is { NeedsHealthyLinks: true, CampaignsWithSilentLinks: false } && IsUp && !Leads && !_mayCampaign))
             return;
         if (!(system.SleepsWithoutRequests && !Leads && _lastKnownLeader is not null && NowMs - _askedMs > 2000))
             _replicaMs += (NowMs - before) * (system.StepsDownLate && !Leads ? 10 : system.CampaignsAtStepDown && Leads ? 2 : 1);
@@ -536,6 +536,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         if (!system.NeedsHealthyLinks || !IsUp)
             return;
         _links.TakeSilent(NowMs).ForEach(peer => cluster.CloseLinks(Name, peer));
+        if (system.CampaignsWithSilentLinks)
+            return;
         var (term, couldCampaign) = (Replica.Term, _mayCampaign);
         _mayCampaign = !Leads && _links.MayCampaign(NowMs);
         if (_mayCampaign && !couldCampaign)

@@ -185,6 +185,12 @@ internal sealed record MemorySystem(string Name)
     /// <summary>A new member does not start if the cluster lacks one of the other nodes.</summary>
     public bool JoinsOnlyWithAllMembers { get; init; }
 
+    /// <summary>A node that <see cref="NeedsHealthyLinks"/> only closes silent links, and campaigns without them.</summary>
+    public bool CampaignsWithSilentLinks { get; init; }
+
+    /// <summary>A new member does not start unless every running node lists it.</summary>
+    public bool JoinsOnlyIfListedByAll { get; init; }
+
     public bool UsesIoUring { get; init; }
 
     /// <summary>A node whose disk has failed keeps running, but does nothing until it is restarted. Otherwise it exits.</summary>

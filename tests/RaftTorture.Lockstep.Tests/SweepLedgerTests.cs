@@ -104,6 +104,29 @@ internal sealed class SweepLedgerTests
         bool WasUnresolved() => search.Ledger.Entries.Any(entry => entry.Outcome is TrialOutcome.Inconclusive);
     }
 
+    [Test]
+    public void A_resumed_search_repeats_the_episode_that_was_inconclusive_and_resolves_it()
+    {
+        const string episode = "catch-up/behind: lost at message 1";
+        var before = new LedgerEntry("catch-up/behind", new TrialOutcome.Inconclusive("overloaded")) { Trial = episode };
+        var search = Fuzz("catch-up/behind");
+        search.RepeatFirst([episode]);
+
+        MemoryCluster.Sweep(search, _ => Plain, Plain.Measure(), (_, _) => true);
+
+        Assert.That(new Ledger([before, .. search.Ledger.Entries]).Decide(requiresPrerequisites: true), Is.EqualTo(Validity.Valid));
+    }
+
+    [TestCase(0, false)]
+    [TestCase(0.03, true)]
+    public void The_search_of_a_validation_keeps_its_last_seconds_for_retries(double retryShare, bool hasEnded)
+    {
+        var search = Fuzz("catch-up/behind");
+        search.RetryShare = retryShare;
+
+        Assert.That(search.Next(elapsedShare: 0.98) is null, Is.EqualTo(hasEnded));
+    }
+
     [TestCase(1, Validity.Valid)]
     [TestCase(int.MaxValue, Validity.Unknown)]
     public void An_inconclusive_trial_of_a_rule_is_repeated(int hangs, Validity validity)

@@ -77,12 +77,17 @@ internal sealed class CampaignOptions
         var part = plan.IsRetest ? null : parsed.GetValue(Part) ?? Environment.GetEnvironmentVariable(ShardVariable);
         var shard = string.IsNullOrEmpty(part) ? Shard.Whole : Shard.Parse(part);
 
-        // Shards share no trend, and must agree on their seeds. So must the versions of a bisection.
+        // The shards of a campaign share no trend, and must agree on their seeds. So must the versions of a bisection.
         var isWhole = shard == Shard.Whole && !isBisection;
         var trend = parsed.GetValue(Trend) is not null || (isWhole && parsed.GetValue(Out) is null)
             ? Path.GetFullPath(TrendOf(parsed, plan.Name))
             : null; // A partial campaign must not update the trend: it would report the other parts' findings as gone.
-        var continued = isWhole && trend is not null && !plan.IsRetest ? TrendFile.Continue(trend, plan) : plan;
+        var isPartOfValidation = plan.Methods is not null && shard != Shard.Whole;
+        var continued = (isWhole || isPartOfValidation) && trend is not null && !plan.IsRetest ? TrendFile.Continue(trend, plan) : plan;
+
+        // All shards of a validation must read the same trend, so only `merge` writes the next one.
+        if (isPartOfValidation)
+            (continued, trend) = (Validation.Divide(continued, shard), null);
         var identity = new CampaignIdentity(continued.WithSaved(saved ?? []), BuildName, shard) { Fingerprint = fingerprint };
         var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
         var directory = parsed.GetValue(Out) is { } path

@@ -8,25 +8,37 @@ internal static class NodeData
     private const long MaxBytes = 50L << 20;
 
     /// <summary>
-    /// Deletes the directories if their total size is large, but keeps the traces for a later check. Some systems preallocate hundreds of
-    /// megabytes, and a night of valid runs would fill the disk.
+    /// Deletes the directories if their total size is large. Some systems preallocate hundreds of megabytes, and a night of valid runs would
+    /// fill the disk.
     /// </summary>
+    /// <inheritdoc cref="Delete(string, Action{string})" path="/param"/>
+    public static void DeleteIfLarge(RunDirectory directory, Action<string> warn) => Delete(directory.Path, MaxBytes, warn);
+
+    /// <summary>Deletes the directories of a run and of all runs below it, but keeps the traces for a later check.</summary>
     /// <param name="warn">Receives a line if a file cannot be deleted.</param>
-    public static void DeleteIfLarge(RunDirectory directory, Action<string> warn)
+    public static void Delete(string path, Action<string> warn)
+    {
+        if (!Directory.Exists(path))
+            return;
+        Delete(path, keptBytes: 0, warn);
+        foreach (var folder in new DirectoryInfo(path).GetDirectories().Where(each => each is { LinkTarget: null, Name: not ("nodes" or "shared") }))
+            Delete(folder.FullName, warn);
+    }
+
+    private static void Delete(string run, long keptBytes, Action<string> warn)
     {
         // A link may lead out of the run directory.
         var options = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
         try
         {
-            var nodes = new DirectoryInfo(Path.Combine(directory.Path, "nodes"));
+            var nodes = new DirectoryInfo(Path.Combine(run, "nodes"));
             var data = (nodes.Exists ? nodes.GetDirectories() : []).SelectMany(node => node.GetDirectories("data")).ToList();
             var files = data.Where(each => each.LinkTarget is null)
                 .SelectMany(each => each.GetFiles("*", options)).Where(file => file.Extension != ".ndjson").ToList();
-            if (files.Sum(file => file.Length) is var bytes && bytes <= MaxBytes)
+            if (files.Sum(file => file.Length) is var bytes && bytes <= keptBytes)
                 return;
             files.ForEach(file => file.Delete());
-            File.WriteAllText(
-                Path.Combine(nodes.FullName, "deleted.txt"), $"The run was valid, so the {bytes >> 20} MiB of node data were deleted.\n");
+            File.WriteAllText(Path.Combine(nodes.FullName, "deleted.txt"), $"{bytes >> 10:N0} KiB of node data were deleted to save space.\n");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -92,12 +92,18 @@ public sealed class CampaignDirectory
         return CampaignPage.Render(outcome, trend, test => CampaignOutput.TryLoad(In(test)));
     }
 
-    /// <summary>Reads all results so far.</summary>
+    /// <summary>Reads all results so far, including those of a search that is running or was killed.</summary>
     /// <param name="notice">Receives a message if the last line is incomplete because the process was killed.</param>
-    public CampaignResults Journal(Action<string>? notice = null) => new(
-        JsonLines.Read<CaseResult>(In(CasesFile), notice),
-        JsonLines.Read<CaseResult>(In(RerunsFile), notice),
-        JsonLines.Read<ShrunkFailure>(In(StoriesFile), notice));
+    public CampaignResults Journal(Action<string>? notice = null)
+    {
+        var recorded = RecordedCases(notice);
+        return new(
+            [.. recorded, .. UnrecordedSweeps.Read(this, recorded)],
+            JsonLines.Read<CaseResult>(In(RerunsFile), notice),
+            JsonLines.Read<ShrunkFailure>(In(StoriesFile), notice));
+    }
+
+    internal IReadOnlyList<CaseResult> RecordedCases(Action<string>? notice = null) => JsonLines.Read<CaseResult>(In(CasesFile), notice);
 
     /// <summary>Locks the campaign for this process. The lock ends when it is disposed, or when the process exits in any way.</summary>
     /// <exception cref="IOException">Another process runs this campaign.</exception>

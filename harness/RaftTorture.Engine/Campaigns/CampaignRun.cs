@@ -47,10 +47,12 @@ public sealed class CampaignRun(
     {
         Schedule = plan.Methods is null ? null : new ValidationSchedule(plan, shard, directory.Journal().Results, () => Elapsed)
         {
-            HasSlotForOperations = RunnerOf(plan.Worlds[0]).Jobs.HasExtraSlot,
+            ExtraSlots = RunnerOf(plan.Worlds[0]).Jobs.ExtraSlots,
         };
         using (var journal = JsonLines.Continue<CaseResult>(directory.In(CampaignDirectory.CasesFile)))
         {
+            foreach (var line in UnrecordedSweeps.Read(directory, directory.RecordedCases()))
+                journal.Append(line);
             foreach (var (index, world) in plan.Worlds.Index())
                 await RunCasesAsync(
                     (ICaseSchedule?)Schedule ?? ScheduleOf(world, plan.Worlds.Length - index), RunnerOf(world), journal, interrupt);
@@ -86,6 +88,7 @@ public sealed class CampaignRun(
         {
             var next = interrupt.IsCancellationRequested ? null : schedule.TakeNext(_running, runner.Jobs.Limit);
             _running = next is null ? _running : _running.Add(next);
+            PassOnOrders();
             return next;
         }
 
@@ -109,6 +112,13 @@ public sealed class CampaignRun(
             _running = _running.Remove(each);
             if (result is not null && schedule.Add(each, result) is { } line)
                 journal.Append(line);
+            PassOnOrders();
+        }
+
+        void PassOnOrders()
+        {
+            if (Schedule is not null)
+                runner.Follow(Schedule.OrdersFor(_running));
         }
     }
 }

@@ -16,6 +16,11 @@ public interface ICaseRunner
     /// <returns>The result; null if the run was interrupted, so that its result is unknown.</returns>
     Task<(CaseResult? Result, Overload Overload)> PlayAsync(CampaignCase each, CancellationToken interrupt);
 
+    /// <summary>Passes the orders of a validation's schedule on to the sweeps that are running, or start next.</summary>
+    void Follow(SweepOrders orders)
+    {
+    }
+
     /// <summary>Shrinks the first failure of a bug.</summary>
     /// <param name="bug">The bug.</param>
     /// <param name="budget">After this time, the smallest plan so far is returned.</param>
@@ -30,6 +35,8 @@ public interface ICaseRunner
 internal sealed class SafeCaseRunner(ICaseRunner runner) : ICaseRunner
 {
     public JobPool Jobs => runner.Jobs;
+
+    public void Follow(SweepOrders orders) => runner.Follow(orders);
 
     public async Task<(CaseResult? Result, Overload Overload)> PlayAsync(CampaignCase each, CancellationToken interrupt)
     {

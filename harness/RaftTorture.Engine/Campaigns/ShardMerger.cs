@@ -35,6 +35,8 @@ public static class ShardMerger
             throw new PlanException($"{part.Path} is not a part of the same campaign as the first: {difference}");
         if (part.Identity.Shard.Count != first.Shard.Count)
             throw new PlanException($"{part.Path} is shard {part.Identity.Shard}, and the first is {first.Shard}: they overlap");
+        if (part.Identity.Plan.Shards != first.Plan.Shards)
+            throw new PlanException($"{part.Path} and the first were begun by versions that divide a validation differently");
         if (part.Identity.Fingerprint != first.Fingerprint)
             notice($"{part.Path} has tested another program or target file than the first");
         if (part.Identity.Program != first.Program)

@@ -32,7 +32,8 @@ public static class TrendFile
                 select each.Finding with { PassesLeft = each.Life?.Replays is var (passed, all) ? Math.Max(1, all - passed) : 1 };
             var last = before.LastOrDefault(campaign => campaign.NextSeed is not null);
             return last is null && !known.Any() ? plan
-                : plan.ContinueAt(before.Max(campaign => campaign.NextSeed) ?? plan.FirstSeed, known).ContinueAfter(last?.Tried);
+                : plan.ContinueAt(before.Max(campaign => campaign.NextSeed) ?? plan.FirstSeed, known)
+                    .ContinueAfter(last?.Tried, last?.ClassAges);
         }
         catch (Exception damage) when (damage is IOException or UnauthorizedAccessException or JsonException)
         {

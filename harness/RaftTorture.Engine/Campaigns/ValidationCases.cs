@@ -26,24 +26,20 @@ public sealed class ValidationCases(
     int? maxJobs = null) : ICaseRunner
 {
     private readonly ConcurrentDictionary<int, RunDirectory> _running = new();
+    private readonly CaseFiles _files = new(Console.Error.WriteLine);
+    private readonly Lock _gate = new();
+    private SweepOrders _orders = new();
 
-    /// <summary>The calibration, which later sweeps reuse. A resumed validation may be on another machine, so it measures again.</summary>
-    private volatile SystemProfile? _profile;
+    /// <summary>The calibration, which all sweeps use. A resumed validation may be on another machine, so it measures again.</summary>
+    private SystemProfile? _profile;
 
-    /// <summary>
-    /// Whether some rules ran out of time and need another sweep. Overload must not shrink the job pool then, because that would leave
-    /// room only for the fuzz search.
-    /// </summary>
-    private volatile bool _haveRulesLeft;
+    /// <summary>Completes when the first sweep has calibrated or ended. Other cases wait, because they would slow that down.</summary>
+    private Task? _calibration;
 
-    /// <summary>One slot for the fuzz search, the others for rule tests or real-time runs. It shrinks while runs are late.</summary>
-    public JobPool Jobs { get; } = new(Math.Min(maxJobs ?? int.MaxValue, 1 + MachineCapacity.Read().RunsBesideLockstep), _ => { })
-    {
-        HasExtraSlot = !(maxJobs <= 1 + MachineCapacity.Read().RunsBesideLockstep), // For the operation tests, unless --jobs forbids it.
-    };
+    /// <summary>The limit is for the cases beside the search. It shrinks while runs are late, but never to none.</summary>
+    public JobPool Jobs { get; } = CreatePool(MachineCapacity.Read(), maxJobs);
 
-    /// <summary>The calibration file that sweeps share. First use rewrites it, because an earlier attempt may have left one.</summary>
-    private string SharedPath => field ??= Share(directory.In("calibration.json"), areRulesRunning: false);
+    private string SharedPath => directory.In("calibration.json");
 
     /// <summary>Shrinks the findings of paced runs; null if that is not possible.</summary>
     public ICaseRunner? Shrinker { get; init; }
@@ -54,10 +50,14 @@ public sealed class ValidationCases(
             ? (counts, report.SettledIds)
             : null;
 
+    public void Follow(SweepOrders orders) => Share(() => _orders = orders);
+
     public async Task<(CaseResult? Result, Overload Overload)> PlayAsync(CampaignCase each, CancellationToken interrupt)
     {
-        if (each.Method is Method.Rules or Method.Fuzz && subject.WhyNoLockstep is { } why)
+        var isSweep = each.Method is Method.Rules or Method.Fuzz;
+        if (isSweep && subject.WhyNoLockstep is { } why)
             return (MethodRun.LeftOut(each, why), Overload.None);
+        each = await AfterCalibrationAsync(each);
         Plan plan;
         try
         {
@@ -68,29 +68,19 @@ public sealed class ValidationCases(
             return (MethodRun.Refused(each, refused), Overload.None);
         }
 
-        var isRules = each is { Method: Method.Rules, Known: null };
-        if (isRules)
-            Share(SharedPath, areRulesRunning: true);
-        if (each.Method == Method.Operations)
-            await SharedCalibration.AwaitAsync(SharedPath, interrupt);
-
         var (watch, files) = (Stopwatch.StartNew(), RunDirectory.CreateNext(directory.In("runs"), RealCases.NameOf(each)));
-        MethodRun.Prepare(files, plan, new MethodRequest(each, maxJobs)
-        {
-            Habits = _profile,
-            IsRetest = directory.Identity.Plan.IsRetest,
-            SharedCalibration = each is { Method: Method.Rules or Method.Fuzz, Known: null } ? SharedPath : null,
-        });
+        MethodRun.Prepare(files, plan, RequestFor(each, isSweep));
         _running[each.Number] = files;
-        var problem = await startAsync(plan, files, interrupt);
+        var process = startAsync(plan, files, interrupt);
+        if (isSweep)
+            _calibration ??= AwaitCalibrationAsync(files, process);
+        var problem = await process;
         _running.TryRemove(each.Number, out _);
 
         // What a sweep had found before its process failed still counts.
         var report = MethodRun.ReadReport(files);
         if (report?.Habits is { } learned)
-            _profile = learned;
-        if (isRules)
-            Share(SharedPath, areRulesRunning: false);
+            Share(() => _profile = learned);
         var result = report?.Result ?? new CaseResult(each.Number, Validity.Unknown);
         if (report is not { Progress: null } || (problem is not null && result.Validity != Validity.Invalid))
         {
@@ -100,22 +90,60 @@ public sealed class ValidationCases(
         }
 
         var details = (result.Details ?? new()) with { IsInterrupted = interrupt.IsCancellationRequested };
-        result = (result with { Seconds = watch.Elapsed.TotalSeconds, Details = details })
+        result = (result with { Seconds = watch.Elapsed.TotalSeconds, Details = details, Directory = isSweep ? "." : result.Directory })
             .WithPaths(path => Path.GetRelativePath(directory.Path, Path.Combine(files.Path, path)));
 
-        if (isRules)
-            _haveRulesLeft = details.Items.Any(item => item.LackedTime);
-
         // Never report MayHaveDecided, or the pool would discard the result. The ledger records the overload, and the case is repeated.
-        return (result, report?.Overload is null or Overload.None || _haveRulesLeft ? Overload.None : Overload.Harmless);
+        return (_files.Prune(each, result, files.Path), report?.Overload is null or Overload.None ? Overload.None : Overload.Harmless);
     }
 
     public Task<ShrunkFailure?> ShrinkAsync(Finding bug, TimeSpan budget, Action<string> report, CancellationToken interrupt) =>
         Shrinker?.ShrinkAsync(bug, budget, report, interrupt) ?? Task.FromResult<ShrunkFailure?>(null);
 
-    private string Share(string path, bool areRulesRunning)
+    /// <summary>The search gets a job of its own, and so do the operation tests, as far as <c>--jobs</c> allows.</summary>
+    internal static JobPool CreatePool(MachineCapacity machine, int? maxJobs)
     {
-        new SharedCalibration(_profile is { IsMeasured: true } known ? known : null, areRulesRunning).Write(path);
-        return path;
+        var jobs = maxJobs ?? int.MaxValue;
+        var beside = Math.Clamp(jobs - 1, 1, machine.RunsBesideLockstep);
+        return new(beside, _ => { }) { ExtraSlots = Math.Clamp(jobs - beside, 0, 2) };
+    }
+
+    private MethodRequest RequestFor(CampaignCase each, bool isSweep)
+    {
+        var plan = directory.Identity.Plan;
+        var stops = each is { Method: Method.Fuzz, Known: null } && plan.RunFlags.Contains(Validation.StopFlag);
+        return new(each, each.Method == Method.Points ? Math.Min(maxJobs ?? int.MaxValue, Jobs.Limit + 1) : maxJobs)
+        {
+            Habits = _profile,
+            IsRetest = plan.IsRetest,
+            SharedCalibration = isSweep ? SharedPath : null,
+            StopsUnlessExpected = stops && plan.Expected is { Findings.Count: > 0 } expected ? [.. expected.Findings.Keys] : null,
+        };
+    }
+
+    /// <summary>Waits for a calibration that is in progress. The wait counts towards the time limit of a sweep.</summary>
+    private async Task<CampaignCase> AfterCalibrationAsync(CampaignCase each)
+    {
+        var watch = Stopwatch.StartNew();
+        await (_calibration ?? Task.CompletedTask);
+        return each is { Method: Method.Rules or Method.Fuzz, TimeLimitSeconds: { } seconds }
+            ? each with { TimeLimitSeconds = Math.Max((seconds + 1) / 2, seconds - (int)watch.Elapsed.TotalSeconds) }
+            : each;
+    }
+
+    private async Task AwaitCalibrationAsync(RunDirectory files, Task process)
+    {
+        while (MethodRun.ReadReport(files)?.Habits is null && !process.IsCompleted)
+            await Task.WhenAny(process, Task.Delay(TrialAdmission.PollInterval));
+        Share(() => _profile = MethodRun.ReadReport(files)?.Habits);
+    }
+
+    private void Share(Action change)
+    {
+        lock (_gate)
+        {
+            change();
+            new SharedCalibration(_profile is { IsMeasured: true } ? _profile : null) { Orders = _orders }.Write(SharedPath);
+        }
     }
 }

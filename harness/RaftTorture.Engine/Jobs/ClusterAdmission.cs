@@ -1,3 +1,4 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Lockstep;
 
 namespace RaftTorture.Engine.Jobs;
@@ -13,34 +14,39 @@ internal sealed record ClusterAdmission(MachineCapacity Machine, ClusterCost Cos
     /// <summary>If all clusters start together, each should finish its first test within this time.</summary>
     private const double FirstTestSeconds = 12;
 
-    /// <summary>The number of clusters that have been given up, because a start timed out while others were running.</summary>
-    public int Reductions { get; init; }
-
     /// <summary>The limit for a sweep that has the lockstep clusters to itself.</summary>
-    public int Alone => Reduce(Math.Min(Total, Machine.LockstepClusters));
+    public int Alone => Math.Min(Total, Machine.LockstepClusters);
 
-    /// <summary>The limit for the rules of a validation. They get the larger part, because the verdict waits for each rule.</summary>
-    public int RulesBesideSearch => Reduce(RulesPart);
+    /// <summary>The limit for the rules or the replays of a validation. They get the larger part, because the verdict waits for them.</summary>
+    public int RulesBesideSearch => Math.Min(((2 * Total) + 1) / 3, Machine.RuleClustersBesideSearch);
 
-    /// <summary>The limit for the search of a validation while its rules are running.</summary>
-    public int SearchBesideRules => Reduce(Math.Min(Total - RulesPart, Machine.LockstepClusters / 2));
+    /// <summary>The limit for the search of a validation while its rules or replays are running.</summary>
+    public int SearchBesideRules => Math.Max(1, Math.Min(Total - RulesBesideSearch, Machine.LockstepClusters / 2));
 
     /// <summary>The limit for a validation's search after its rules. A real-time test of expensive nodes counts as a cluster.</summary>
     public int SearchBesideRuns => Math.Max(1, Alone - (Cost.HasCostlyStarts ? 1 : 0));
 
+    /// <summary>One more than the cores is the least that keeps them busy.</summary>
+    private int Total => (int)Math.Clamp(Machine.Cores * FirstTestSeconds / Cost.FirstTestSeconds, Machine.Cores + 1, int.MaxValue / 2);
+
+    /// <summary>Returns how many clusters a sweep may run now.</summary>
+    /// <param name="orders">Null unless the sweep belongs to a validation.</param>
+    /// <param name="jobs">The user's limit, of which the search leaves half to the rules; null for none.</param>
+    public int LimitFor(bool isSearch, SweepOrders? orders, int? jobs) => orders switch
+    {
+        { HasTwoSweeps: true } when isSearch => (jobs + 1) / 2 ?? SearchBesideRules,
+        { HasTwoSweeps: true } => jobs ?? RulesBesideSearch,
+        not null when isSearch => jobs ?? SearchBesideRuns,
+        _ => jobs ?? Alone,
+    };
+
     /// <summary>Says that the machine limits what can be tested; null if it does not.</summary>
-    public string? Warning =>
-        Cost.WasMachineBusy || Reductions > 0
+    /// <param name="wasOverloaded">Whether a cluster started only when fewer others were running.</param>
+    public string? Warning(bool wasOverloaded) =>
+        Cost.WasMachineBusy || wasOverloaded
             ? "The machine is too busy: the nodes had to wait for a core, so fewer tests ran. Stop other work, or use more cores."
         : Cost.FirstTestSeconds > FirstTestSeconds * Machine.Cores
             ? $"The machine is too small for this system: a new cluster and one test need {Cost.FirstTestSeconds:0} s of CPU time, "
                 + "so few tests ran. Use more cores, or a build that starts faster."
         : null;
-
-    /// <summary>One more than the cores is the least that keeps them busy.</summary>
-    private int Total => (int)Math.Clamp(Machine.Cores * FirstTestSeconds / Cost.FirstTestSeconds, Machine.Cores + 1, int.MaxValue / 2);
-
-    private int RulesPart => Math.Min(((2 * Total) + 1) / 3, Machine.RuleClustersBesideSearch);
-
-    private int Reduce(int limit) => Math.Max(1, limit - Reductions);
 }

@@ -27,8 +27,8 @@ public sealed class JobPool(int? jobs, Action<string> report)
     /// <summary>How many jobs may run at once now.</summary>
     public int Limit { get; private set; } = jobs ?? 1;
 
-    /// <summary>Whether one more job than the limit may run. The caller must give that slot only to a light job.</summary>
-    internal bool HasExtraSlot { get; init; }
+    /// <summary>How many jobs may run besides the limit, even on an overloaded machine. The caller decides which jobs get them.</summary>
+    internal int ExtraSlots { get; init; }
 
     internal int Cores { get; init; } = Environment.ProcessorCount;
 
@@ -101,7 +101,7 @@ public sealed class JobPool(int? jobs, Action<string> report)
 
         bool StartJobs()
         {
-            while (running.Count < Limit + (HasExtraSlot ? 1 : 0) && !running.Values.Any(other => other.RunsAlone))
+            while (running.Count < Limit + ExtraSlots && !running.Values.Any(other => other.RunsAlone))
             {
                 if (waiting.Count == 0 && next() is { } fresh)
                     waiting.Enqueue((fresh, IsRepeat: false));

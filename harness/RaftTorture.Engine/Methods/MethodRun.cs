@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
@@ -30,10 +31,10 @@ public sealed class MethodRun
 
     private MethodRun(RunDirectory files, MethodRequest request) => (_files, _request) = (files, request);
 
-    /// <summary>Starts <c>raft-torture</c>, for strikes side by side; null to run one at a time in this process.</summary>
+    /// <summary>Starts <c>raft-torture</c>, for crash tests side by side; null to run one at a time in this process.</summary>
     public string[]? Program { get; set; }
 
-    private CampaignCase Case => _request.Case;
+    internal CampaignCase Case => _request.Case;
 
     private bool IsRealTime => Case.Method is Method.Run or Method.Operations;
 
@@ -50,6 +51,8 @@ public sealed class MethodRun
 
     /// <summary>The result so far; null if there is none yet. Its paths are relative to the directory.</summary>
     internal static MethodReport? ReadReport(RunDirectory files) => Read<MethodReport>(ReportPath(files));
+
+    internal static bool HasReport(string directory) => File.Exists(Path.Combine(directory, ReportFile));
 
     private static string ReportPath(RunDirectory files) => Path.Combine(files.Path, ReportFile);
 
@@ -135,20 +138,33 @@ public sealed class MethodRun
 
     private async Task<MethodReport> SweepAsync(TestRun template, CancellationToken interrupt)
     {
-        var sweep = Sweep.For(template);
-        sweep.PassedEarlier = Case.Passed;
-        (sweep.Jobs, sweep.Earlier, sweep.Profile) = (_request.Jobs, (Case.Tried, Case.Explained), _request.Habits ?? new());
-        sweep.SharedPath = _request.SharedCalibration;
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
+        var (sweep, watch) = (Sweep.For(template), Stopwatch.StartNew());
+        (sweep.Jobs, sweep.Case, sweep.Profile) = (_request.Jobs, Case, _request.Habits ?? new());
+        sweep.ReadOrders = _request.SharedCalibration is { } path ? () => SharedCalibration.Read(path).Orders : null;
         sweep.Replays = Case.Known is null ? null : [.. Case.Replays.Select(known => known.ToReplay(_request.IsRetest))];
-        sweep.Changed = (counts, soFar) =>
-            Write(new(new(Case.Number, Validity.Unknown) { Details = soFar }) { Progress = counts, SettledIds = [.. sweep.SettledIds] });
-        var (record, _, startFailure) = await sweep.RunAsync(interrupt);
+        sweep.Changed = Report;
+        var (record, _, startFailure) = await sweep.RunAsync(stop.Token);
         var warnings = record.Environment.Where(entry => entry.Key == TestRun.WarningsName).SelectMany(entry => entry.Value.Split('\n'));
         string[] machineLacks = WatchedProgram.WhyMissing is null ? [] : [Prerequisite.PointsId];
         var result = startFailure is null
             ? RealCases.ResultOf(Case, record, ".") with { Details = Complete(sweep.Result) }
             : NoStart(record.Verdict);
-        return new(result) { Habits = sweep.Profile.ForNextSweep() };
+        return new(result with { Seconds = watch.Elapsed.TotalSeconds }) { Habits = sweep.Profile.ForNextSweep() };
+
+        void Report(string counts, MethodResult soFar)
+        {
+            string[] settled = [.. sweep.SettledIds];
+            Write(new(new(Case.Number, Validity.Unknown) { Details = soFar, Seconds = watch.Elapsed.TotalSeconds })
+            {
+                Progress = counts,
+                SettledIds = settled,
+                Habits = sweep.Profile.IsMeasured ? sweep.Profile.ForNextSweep() : null,
+            });
+            if (_request.StopsUnlessExpected is { } expected
+                && soFar.Occurrences.Any(seen => settled.Contains(seen.Id) && !seen.FormerIds.Append(seen.Id).Any(expected.Contains)))
+                _ = stop.CancelAsync();
+        }
 
         MethodResult Complete(MethodResult details) =>
             details with { Warnings = [.. warnings], Lacks = [.. details.Lacks, .. machineLacks] };
@@ -218,6 +234,7 @@ public sealed class MethodRun
         {
             StopsAtViolation = template.Plan.StopAtViolation,
             MinCoveragePercent = 0,
+            Shard = Case.Part ?? Shard.Whole,
         };
         var sweep = PointSweep.InStore(
             _files.Path, template with { Plan = template.Plan with { StopAtViolation = false } }, TextWriter.Null);
@@ -241,14 +258,14 @@ public sealed class MethodRun
         [
             Occurrences.FromCrash(
                 record.Verdict.Parts[0].NodeFailures?[0] ?? new("a node", 0, IsAtStart: true) { HasEnded = true },
-                [$"The strike: {strike.Trigger}."], Occurrence.At(strike.Trigger, directory, strike.Repeat)),
+                [$"The fault: {strike.Trigger}."], Occurrence.At(strike.Trigger, directory, strike.Repeat)),
         ];
         return occurrences.Select(seen => seen with { ReplayPlan = PlanYaml.Write(record.Plan) });
     }
 }
 
 /// <summary>What a method needs to know besides its plan.</summary>
-/// <param name="Jobs">How many trials or strikes run at once; null for the default.</param>
+/// <param name="Jobs">How many clusters run at once; null for the default.</param>
 internal sealed record MethodRequest(CampaignCase Case, int? Jobs)
 {
     /// <summary>What an earlier sweep has learned of the system; null for nothing.</summary>
@@ -256,8 +273,11 @@ internal sealed record MethodRequest(CampaignCase Case, int? Jobs)
 
     public bool IsRetest { get; init; }
 
-    /// <summary>The path of the validation's <see cref="Sweeps.SharedCalibration"/>; null for replays, which run alone.</summary>
+    /// <summary>The path of the validation's <see cref="Sweeps.SharedCalibration"/>; null unless the case is a sweep.</summary>
     public string? SharedCalibration { get; init; }
+
+    /// <summary>The expected ids, if the search must end at the first finding with another id; otherwise null.</summary>
+    public IReadOnlyList<string>? StopsUnlessExpected { get; init; }
 }
 
 /// <summary>The file that a method leaves.</summary>
@@ -265,7 +285,7 @@ internal sealed record MethodReport(CaseResult Result)
 {
     public Overload Overload { get; init; }
 
-    /// <summary>What a sweep has learned of the system; null for any other method.</summary>
+    /// <summary>What a sweep has learned of the system; null for any other method, and until it has calibrated.</summary>
     public SystemProfile? Habits { get; init; }
 
     /// <summary>The counts of a sweep that is still running; null at its end.</summary>

@@ -178,8 +178,9 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
     {
         var plan = WithSystem(
             new Plan { Seed = each.Seed, World = WorldCatalog.Lockstep, TimeLimitSeconds = each.TimeLimitSeconds!.Value });
-        var rules = each.Known is null ? each.Rules : each.Replays.Select(known => known.ToReplay().Rule?.Name).OfType<string>().Distinct();
-        return each.Method == Method.Fuzz ? plan with { Activities = [Activity.Any] }
+        var rules = each.Known is null ? each.Rules ?? each.Part?.Rules
+            : each.Replays.Select(known => known.ToReplay().Rule?.Name).OfType<string>().Distinct();
+        return each.Method == Method.Fuzz ? plan with { Activities = [.. each.Part?.Activities ?? [Activity.Any]] }
             : plan with { Rules = rules is null ? null : [.. rules] };
     }
 }

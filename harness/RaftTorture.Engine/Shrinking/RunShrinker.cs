@@ -26,7 +26,7 @@ namespace RaftTorture.Engine.Shrinking;
 /// <param name="report">Receives a line of progress after each run.</param>
 public sealed class RunShrinker(RunRecord failed, ShrinkTrials trials, Action<string> report)
 {
-    public static readonly TimeSpan DefaultBudget = TimeSpan.FromMinutes(15);
+    public static readonly TimeSpan DefaultBudget = RaftTorture.Campaigns.Validation.MaxShrinkTime;
 
     private const int MeasuredRuns = 10, WantedFailures = 7, MaxRunsPerDecision = 4;
     private const double FirstRepeatSeconds = 15, MaxRepeatSeconds = 60;

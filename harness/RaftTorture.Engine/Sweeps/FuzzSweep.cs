@@ -19,17 +19,21 @@ internal sealed class FuzzSweep : Sweep
     public FuzzSweep(TestRun template) : base(template) => _search = new(() =>
     {
         var isCompose = (Template.System ?? SystemCatalog.Find(Plan))?.ComposeNodes is not null;
-        var episodes = new EpisodeSearch(Activity.Select(Replays is null ? Plan.Activities ?? [] : []), Plan.Seed, Earlier.Tried)
+        var episodes = new EpisodeSearch(Activity.Select(Replays is null ? Plan.Activities ?? [] : []), Plan.Seed, Case?.Tried, Case?.Memory)
         {
             HasFixedSize = Plan.Nodes.Length > Episode.NodeCount || isCompose,
             WhyNoBystander = Plan.Nodes.Length == Episode.NodeCount && isCompose ? "the Compose file has three nodes" : null,
         };
-        return new FuzzSearch(Plan, episodes, addsNodes: !isCompose, Earlier.Explained, Replays);
+        var search = new FuzzSearch(Plan, episodes, addsNodes: !isCompose, Case?.Explained, Replays);
+        search.RepeatFirst(Case?.Memory?.Values.SelectMany(activity => activity.Inconclusive) ?? []);
+        return search;
     });
 
     private protected override FuzzSearch Search => _search.Value;
 
-    private protected override bool AreNamed => Plan.Activities?.Contains(Activity.Any) is false;
+    private protected override bool AreNamed => Plan.Activities?.Contains(Activity.Any) is false && Case?.Part is null;
+
+    private protected override bool IsSearch => Replays is null;
 
     /// <remarks>Findings are not counted here, because shrinking may still merge two of them.</remarks>
     private protected override string Tally => $"{Counts}, {Episodes.Tallies.Sum(each => each.Failures)} failed";
@@ -92,9 +96,17 @@ internal sealed class FuzzSweep : Sweep
             Accidents = row.Accidents,
             Pairs = tally.Faults.Length,
             Coverage = CoverageOf([tally]),
+            Classes = tally.ClassStates,
+            Counted = tally.Counted,
             Combined = tally.Combinations,
             Tried = [.. tally.Tried.Select(fault => $"{tally.Activity}: {fault}")],
         };
+
+    private protected override void Follow(SweepOrders orders)
+    {
+        Triage.AddKnown(orders.Explained);
+        (Search.HasFailedElsewhere, Search.RetryShare) = (orders.HasFailed, orders.RetrySeconds / TimeLimitSeconds);
+    }
 
     private protected override Verdict Conclude(Ledger ledger)
     {
@@ -167,19 +179,13 @@ internal sealed class FuzzSweep : Sweep
         return new FuzzRow(tally.Activity.Id, state, why)
         {
             Trials = tally.Episodes,
-            IsPartial = CoverageOf([tally]).Open > 0,
+            IsPartial = tally.Classes.Any(each => each.State is ClassState.Open or ClassState.Earlier),
             Accidents = tally.Faults.Select(each => each.Kind.Name).Distinct().ToDictionary(name => name, name => hits[name].Count()),
         };
     }
 
-    private static ClassCoverage CoverageOf(IEnumerable<ActivityTally> tallies)
-    {
-        var classes = tallies.SelectMany(tally => tally.Classes).ToList();
-        return new(classes.Count(each => each.IsCovered), classes.Count(each => each.IsUnreachable), classes.Count)
-        {
-            Earlier = classes.Count(each => each is { WasCoveredEarlier: true, IsCovered: false, IsUnreachable: false }),
-        };
-    }
+    private static ClassCoverage CoverageOf(IEnumerable<ActivityTally> tallies) =>
+        ClassCoverage.Count(tallies.SelectMany(tally => tally.Classes).Select(each => each.State));
 
     private IEnumerable<string> Gaps()
     {

@@ -15,9 +15,9 @@ internal sealed class RuleSweep : Sweep
     public RuleSweep(TestRun template) : base(template) => _search = new(() =>
     {
         var rules = Rule.All.Where(rule => Plan.Rules?.Contains(rule.Name) ?? true)
-            .OrderBy(rule => Earlier.Tried.ToList().IndexOf(rule.Name));
+            .OrderBy(rule => Case?.Tried.ToList().IndexOf(rule.Name));
         var search = new RuleSearch(Plan, [.. rules], Replays);
-        search.NotePassedEarlier(PassedEarlier);
+        search.NotePassedEarlier(Case?.Passed ?? []);
         var services = (template.System is { } system ? system.ComposeNodes : SystemCatalog.ComposeNodesOf(Plan))?.Length;
         var but = services is null ? "" : $", but the Compose file has {services}";
         foreach (var tally in search.Tallies.Where(tally => tally.Rule.NodeCount > Plan.Nodes.Length || tally.Rule.NodeCount < services))
@@ -27,7 +27,7 @@ internal sealed class RuleSweep : Sweep
 
     private protected override RuleSearch Search => _search.Value;
 
-    private protected override bool AreNamed => Plan.Rules is not null;
+    private protected override bool AreNamed => Plan.Rules is not null && (Case?.Part is null || Case.Rules is not null);
 
     private protected override string Tally =>
         $"{Count(RuleState.Held)} of {Search.Tallies.Length} rules passed, "

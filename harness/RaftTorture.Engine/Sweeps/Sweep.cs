@@ -32,19 +32,21 @@ public abstract class Sweep
     private readonly MachineCapacity _machine = MachineCapacity.Read();
     private readonly TaskCompletionSource _measured = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Dictionary<string, TestRunResult> _kept = [];
+    private readonly TrialAdmission _admission;
 
     /// <summary>Completes when the next trial has ended, which may give an idle job something to do.</summary>
     private TaskCompletionSource _trialEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private TestRunResult? _first;
     private string? _whyUnmeasured, _state;
-    private int _trials, _running, _failedMeasurements, _reductions, _retrying;
-    private volatile bool _hasJobEnded;
+    private int _trials, _running, _failedMeasurements;
+    private volatile SweepOrders? _orders;
 
     private protected Sweep(TestRun template)
     {
         Template = template;
         _directory = new(CreateDirectory);
+        _admission = new(() => Clusters.LimitFor(IsSearch, _orders, Jobs));
     }
 
     /// <summary>How many trials run at once, up to 256. Null derives it from the cores, the memory and the cost of a cluster.</summary>
@@ -56,14 +58,11 @@ public abstract class Sweep
     /// <summary>Receives the counts and the result so far after each trial, so that no finding is lost if this process is killed.</summary>
     internal Action<string, MethodResult>? Changed { get; set; }
 
-    /// <summary>The path of the validation's <see cref="SharedCalibration"/>; null if this sweep runs alone.</summary>
-    internal string? SharedPath { get; set; }
+    /// <summary>Returns the current orders of the validation; null if this sweep runs alone.</summary>
+    internal Func<SweepOrders>? ReadOrders { get; set; }
 
-    /// <summary>The episodes or rules that earlier sweeps have tried, and the ids of the findings that they have explained.</summary>
-    internal (IReadOnlyList<string> Tried, IReadOnlyList<string> Explained) Earlier { get; set; } = ([], []);
-
-    /// <inheritdoc cref="CampaignCase.Passed"/>
-    internal IReadOnlyList<LedgerEntry> PassedEarlier { get; set; } = [];
+    /// <summary>Its case of a validation, which says what is known already; null if this sweep runs alone.</summary>
+    internal CampaignCase? Case { get; set; }
 
     /// <summary>The known findings to replay instead of testing rules or searching; null for none.</summary>
     internal IReadOnlyList<Replay>? Replays { get; set; }
@@ -122,22 +121,14 @@ public abstract class Sweep
     /// <summary>The missing prerequisites that this sweep has detected. Each would let more be tested.</summary>
     private protected virtual IEnumerable<Prerequisite> Lacks => [];
 
-    private double ElapsedShare => _watch.Elapsed.TotalSeconds / Plan.TimeLimitSeconds;
+    /// <summary>Whether it searches for new failures, and does not test rules or replay known findings.</summary>
+    private protected virtual bool IsSearch => false;
 
-    private ClusterAdmission Admission => new(_machine, Profile.Cost) { Reductions = _reductions };
+    private protected double TimeLimitSeconds => Math.Max(1, Plan.TimeLimitSeconds - (IsSearch ? _orders?.ReservedSeconds ?? 0 : 0));
 
-    /// <summary>
-    /// How many clusters may run now. With <see cref="Jobs"/>, the search leaves half of them unused while the rules run.
-    /// </summary>
-    private int Limit => (Jobs, SharedPath is not null && SharedCalibration.Read(SharedPath).AreRulesRunning, this) switch
-    {
-        ({ } jobs, true, FuzzSweep) => (jobs + 1) / 2,
-        ({ } jobs, _, _) => jobs,
-        (null, true, FuzzSweep) => Admission.SearchBesideRules,
-        (null, true, _) => Admission.RulesBesideSearch,
-        (null, false, FuzzSweep) when SharedPath is not null => Admission.SearchBesideRuns,
-        _ => Admission.Alone,
-    };
+    private double ElapsedShare => _watch.Elapsed.TotalSeconds / TimeLimitSeconds;
+
+    private ClusterAdmission Clusters => new(_machine, Profile.Cost);
 
     private bool IsStopped => Plan.StopAtViolation && Search.HasFinding;
 
@@ -156,22 +147,13 @@ public abstract class Sweep
     {
         PlanValidation.Demand(Plan);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
-        stop.CancelAfter(TimeSpan.FromSeconds(Plan.TimeLimitSeconds));
         Search.Enter = Enter;
-        if (SharedPath is not null && this is FuzzSweep)
-        {
-            ReportState("waiting for the calibration");
-            Profile = (await SharedCalibration.AwaitAsync(SharedPath, stop.Token)).Profile?.ForNextSweep() ?? Profile;
-        }
-
+        FollowOrders();
         ReportState("starting a cluster");
         Search.HasCostlyStarts = Profile.Cost.HasCostlyStarts;
         if (Profile.IsMeasured)
             _measured.SetResult();
-        var first = Task.Run(() => WorkAsync(0), CancellationToken.None);
-        var jobs = Math.Min(Jobs ?? _machine.LockstepClusters, SubnetPool.Size);
-        var others = await Task.WhenAny(first, _measured.Task) == first ? 0 : jobs - 1;
-        await Task.WhenAll([first, .. Enumerable.Range(1, others).Select(job => Task.Run(() => WorkAsync(job), CancellationToken.None))]);
+        await SuperviseAsync(WorkInAllJobsAsync(), stop);
         if (!Profile.IsMeasured && _first is { StartFailure: not null })
             return Finish(_first.Record.Verdict) with { StartFailure = _first.StartFailure };
         (IsCutShort, WhyNotRun) = stop.IsCancellationRequested || Search.IsOutOfTime
@@ -183,13 +165,23 @@ public abstract class Sweep
             : IsStopped ? "stopped at the first finding"
             : "the time limit was reached";
 
+        async Task WorkInAllJobsAsync()
+        {
+            var jobs = Math.Min(Jobs ?? _machine.LockstepClusters, SubnetPool.Size);
+            var first = Start(0);
+            var others = await Task.WhenAny(first, _measured.Task) == first ? 0 : jobs - 1;
+            await Task.WhenAll([first, .. Enumerable.Range(1, others).Select(Start)]);
+        }
+
+        Task Start(int job) => Task.Run(() => WorkAsync(job), CancellationToken.None);
+
         async Task WorkAsync(int job)
         {
             try
             {
-                while (await AwaitAdmissionAsync(job, stop.Token) && await TakeNextAsync(stop.Token) is { } trial)
+                while (await _admission.AwaitTurnAsync(job, stop.Token) && await TakeNextAsync(stop.Token) is { } trial)
                     await RunAsync(trial, () => stop.IsCancellationRequested ? WhyStopped() : null, stop.Token);
-                _hasJobEnded = true;
+                _admission.Close();
                 if (IsStopped)
                     await stop.CancelAsync();
             }
@@ -217,6 +209,11 @@ public abstract class Sweep
     /// <summary>Builds the verdict, with a summary and one part for each row of the result table.</summary>
     private protected abstract Verdict Conclude(Ledger ledger);
 
+    /// <summary>Passes new orders on to the search of a validation.</summary>
+    private protected virtual void Follow(SweepOrders orders)
+    {
+    }
+
     private Verdict Decide()
     {
         var ledger = Search.Ledger;
@@ -234,13 +231,27 @@ public abstract class Sweep
         return verdict with { Validity = validity, Facts = [.. verdict.Facts, .. facts] };
     }
 
-    /// <summary>Waits until the limit leaves room for a job. The jobs are numbered from 0.</summary>
-    /// <returns>False if the search has run out of trials meanwhile.</returns>
-    private async Task<bool> AwaitAdmissionAsync(int job, CancellationToken stop)
+    private void FollowOrders()
     {
-        while (job >= Limit && !_hasJobEnded)
-            await Task.Delay(TimeSpan.FromSeconds(0.2), stop);
-        return job < Limit;
+        _orders = ReadOrders?.Invoke();
+        if (IsSearch && _orders is { } orders)
+            Enter(_ => Follow(orders));
+    }
+
+    /// <summary>Follows the orders until the work is done, and stops it at the time limit, which they may move.</summary>
+    private async Task SuperviseAsync(Task work, CancellationTokenSource stop)
+    {
+        try
+        {
+            while (await Task.WhenAny(work, Task.Delay(TrialAdmission.PollInterval, CancellationToken.None)) != work && ElapsedShare < 1)
+                FollowOrders();
+        }
+        finally
+        {
+            if (!work.IsCompleted)
+                await stop.CancelAsync();
+            await work;
+        }
     }
 
     /// <summary>Reports the current phase as progress, until the first cluster finishes and there are results to count.</summary>
@@ -253,32 +264,6 @@ public abstract class Sweep
             _state = state;
             Changed?.Invoke(state, Result);
             Progress($"{_watch.Elapsed.TotalSeconds:0} s: {state}");
-        }
-    }
-
-    /// <summary>
-    /// Runs a trial. If its nodes were too slow to start while other clusters were running, this lowers the number of concurrent clusters
-    /// and retries the trial when there is room. The first attempt does not count, because the system has started before.
-    /// </summary>
-    private async Task<TestRunResult> RunWithRetryAsync(TestRun run, Func<bool> hasBegun, CancellationToken stop)
-    {
-        while (true)
-        {
-            var result = await run.RunAsync(stop);
-            lock (_gate)
-            {
-                if (result.StartFailure is not { IsStillStarting: true } || hasBegun() || Jobs is not null || Limit == 1)
-                    return result;
-                (_reductions, _retrying) = (_reductions + 1, _retrying + 1);
-            }
-
-            while (_running - _retrying >= Limit && !stop.IsCancellationRequested)
-                await Task.Delay(TimeSpan.FromSeconds(0.2), CancellationToken.None);
-            lock (_gate)
-                _retrying--;
-            if (stop.IsCancellationRequested)
-                return result;
-            Directory.Delete(result.Directory.Path, recursive: true);
         }
     }
 
@@ -337,7 +322,9 @@ public abstract class Sweep
                 CompletePlan = trial.CompletePlan,
             },
         };
-        var result = await RunWithRetryAsync(run, () => stepped is { Conductor.HasBegunScenario: true }, stop);
+        var result = await _admission.RunAsync(() => run.RunAsync(stop), TimedOutAtStart, Delete, stop);
+        if (Case is not null && result.Record.Verdict.Validity != Validity.Invalid)
+            NodeData.Delete(result.Directory.Path, Template.Warn);
         lock (_gate)
         {
             if (result.Record.Phases.Any(phase => phase.Phase == Phase.SetUp))
@@ -355,7 +342,7 @@ public abstract class Sweep
             Interlocked.Exchange(ref _trialEnded, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
             foreach (var name in _kept.Keys.Except(Search.KeptTrials).ToList())
             {
-                Directory.Delete(_kept[name].Directory.Path, recursive: true);
+                Delete(_kept[name]);
                 _kept.Remove(name);
             }
 
@@ -365,6 +352,11 @@ public abstract class Sweep
             Progress($"{_watch.Elapsed.TotalSeconds:0} s, cluster {++_trials}: {Tally}");
         }
 
+        bool TimedOutAtStart(TestRunResult attempt) =>
+            Jobs is null && attempt.StartFailure is { IsStillStarting: true } && stepped is not { Conductor.HasBegunScenario: true };
+
+        static void Delete(TestRunResult attempt) => Directory.Delete(attempt.Directory.Path, recursive: true);
+
         void Learn(SystemProfile profile)
         {
             lock (_gate)
@@ -373,11 +365,8 @@ public abstract class Sweep
                 Search.HasCostlyStarts = Profile.Cost.HasCostlyStarts;
             }
 
-            if (!profile.IsMeasured || !_measured.TrySetResult())
-                return;
-            if (SharedPath is not null && this is RuleSweep)
-                new SharedCalibration(profile, AreRulesRunning: true).Write(SharedPath);
-            ReportState("running its first tests");
+            if (profile.IsMeasured && _measured.TrySetResult())
+                ReportState("running its first tests");
         }
     }
 
@@ -388,7 +377,7 @@ public abstract class Sweep
     {
         var environment = (_first?.Record.Environment ?? [])
             .Where(entry => entry.Key is not (RepeatCommand.EnvironmentName or RunRecord.ClockStart or RunRecord.Lateness));
-        if (Admission.Warning is { } warning)
+        if (Clusters.Warning(_admission.WasOverloaded) is { } warning)
         {
             Template.Warn(warning);
             var warnings = environment.Where(entry => entry.Key == TestRun.WarningsName).ToList();

@@ -25,10 +25,12 @@ internal static class LinkMeasurement
 
     /// <summary>
     /// Tests whether a system whose idle followers talk to each other needs keepalives. It does if a follower closes its link to a frozen
-    /// peer, and elections work while all clocks run.
+    /// peer, and elections work while all clocks run. A node that starts a new term even when it is cut off needs none.
     /// </summary>
     public static void MeasureKeepalives(Conductor c)
     {
+        if (c.HasTerms && !c.Profile.HasPreVotes)
+            return;
         var followers = c.FollowersOf(c.Stabilize());
         c.Elapse([followers[0]], LongestTimeout);
         var sent = c.Network.Waiting([followers[0]], [followers[1]]);

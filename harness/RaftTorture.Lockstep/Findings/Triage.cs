@@ -3,16 +3,21 @@ using RaftTorture.Scenarios.Faults;
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Decides which failures of a search are one finding, gives each its id, and chooses the failure to work on next.</summary>
-/// <param name="knownIds">Findings whose trigger need not be found: those that are expected, and those that were explained before.</param>
-internal sealed class Triage(IReadOnlyCollection<string> knownIds)
+internal sealed class Triage
 {
     /// <summary>How many occurrences of a crash are shrunk, if the first does not reproduce.</summary>
     private const int MaxExplanationsOfCrash = 2;
 
     private readonly List<FailureShrinker> _all = [];
     private readonly Dictionary<string, int> _passes = [];
-    private readonly ILookup<string, TriggerClass> _knownTriggers =
-        knownIds.Select(Triggers.ParseId).Where(id => id is not null).ToLookup(id => id!.Value.Symptom, id => id!.Value.Trigger);
+    private readonly HashSet<string> _knownIds = [];
+    private ILookup<string, TriggerClass> _knownTriggers = Array.Empty<TriggerClass>().ToLookup(_ => "");
+
+    /// <summary>The tested triggers of each symptom; null if they must be listed again. A night has thousands of failures.</summary>
+    private ILookup<string, TriggerClass>? _testedTriggers;
+
+    /// <inheritdoc cref="AddKnown" path="/param"/>
+    public Triage(IReadOnlyCollection<string> knownIds) => AddKnown(knownIds);
 
     /// <summary>One shrinker for each failure.</summary>
     public IReadOnlyList<FailureShrinker> All => _all;
@@ -35,14 +40,28 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
     public bool HasSettledFinding =>
         _all.Exists(finding => finding.IsDone && !(finding.IsNamedCrash && Unfinished.Any(other => other.Symptom == finding.Symptom)));
 
+    public int UnfinishedCount => Unfinished.Count();
+
     private IEnumerable<FailureShrinker> Unfinished => _all.Where(finding => !finding.IsDone);
+
+    /// <summary>Adds findings to compare failures with. The other methods of a validation explain some while the search runs.</summary>
+    /// <param name="knownIds">Findings whose trigger need not be found, because they are expected or were explained elsewhere.</param>
+    public void AddKnown(IReadOnlyCollection<string> knownIds)
+    {
+        if (_knownIds.IsSupersetOf(knownIds))
+            return;
+        _knownIds.UnionWith(knownIds);
+        _knownTriggers = _knownIds.Order(StringComparer.Ordinal).Select(Triggers.ParseId).Where(id => id is not null)
+            .ToLookup(id => id!.Value.Symptom, id => id!.Value.Trigger);
+        Update();
+    }
 
     /// <param name="known">The trigger, if the failure is the replay of an explained finding; otherwise null.</param>
     public FailureShrinker Add(EpisodeFailure failure, TriggerEvidence? known = null)
     {
         // A crash without a message needs its trigger to tell it from other crashes, unless the target file expects all such crashes.
         var isNamedCrash =
-            failure.Observed.Crash is not null && (!LoggedError.IsBareId(failure.Symptom) || knownIds.Contains(failure.Symptom));
+            failure.Observed.Crash is not null && (!LoggedError.IsBareId(failure.Symptom) || _knownIds.Contains(failure.Symptom));
         var finding = new FailureShrinker(failure, _passes) { IsNamedCrash = isNamedCrash };
         if (known is not null)
             finding.AssignTo(known);
@@ -56,8 +75,12 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
     /// <summary>Plans the next attempt of each waiting shrinker, using what the others have found.</summary>
     public void Update()
     {
+        _testedTriggers = null;
         foreach (var finding in Unfinished)
+        {
             finding.PlanNext(KnownTriggersOf(finding));
+            _testedTriggers = finding.IsDone ? null : _testedTriggers;
+        }
     }
 
     /// <summary>Returns the failure to replay next, or null. One that may be a duplicate waits until the earlier one is shrunk.</summary>
@@ -66,7 +89,7 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
         .MinBy(finding => DoubtAbout(finding) is not null);
 
     /// <summary>Whether some failure is certainly not one of the known findings.</summary>
-    public bool HasNewFinding => _all.Exists(finding => knownIds.Count == 0 || (finding.IsDone && !knownIds.Contains(IdOf(finding))));
+    public bool HasNewFinding => _all.Exists(finding => _knownIds.Count == 0 || (finding.IsDone && !_knownIds.Contains(IdOf(finding))));
 
     public string IdOf(FailureShrinker finding)
     {
@@ -104,20 +127,19 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
     private string? NewFindingThatExplains(FailureShrinker finding) => _all
         .Where(other => other is { IsKnown: false, Trigger.IsTested: true } && other.Symptom == finding.Symptom)
         .Where(other => EpisodeTriggers.Of(finding.Failure.Episodes).WithImplied().HasFlag(other.Trigger.Classes))
-        .Select(IdOf).FirstOrDefault(id => !knownIds.Contains(id));
+        .Select(IdOf).FirstOrDefault(id => !_knownIds.Contains(id));
 
     private bool WantsExplanationOfCrash(string id)
     {
         var earlier = _all.FindAll(finding => finding.Symptom == id);
-        return !knownIds.Contains(id) && earlier.TrueForAll(finding => finding is { IsDone: true, Trigger.IsTested: false })
+        return !_knownIds.Contains(id) && earlier.TrueForAll(finding => finding is { IsDone: true, Trigger.IsTested: false })
             && earlier.Count(finding => !finding.IsKnown) < MaxExplanationsOfCrash;
     }
 
-    private List<TriggerClass> KnownTriggersOf(FailureShrinker finding) => finding.IsNamedCrash ? [] :
-    [
-        .. _knownTriggers[finding.Symptom].Union(
-            from other in _all
-            where other.IsDone && other.Symptom == finding.Symptom && other.Trigger.IsTested
-            select other.Trigger.Classes),
-    ];
+    private List<TriggerClass> KnownTriggersOf(FailureShrinker finding)
+    {
+        _testedTriggers ??= _all.Where(each => each.IsDone && each.Trigger.IsTested).Select(each => (each.Symptom, each.Trigger.Classes))
+            .Distinct().ToLookup(each => each.Symptom, each => each.Classes);
+        return finding.IsNamedCrash ? [] : [.. _knownTriggers[finding.Symptom].Union(_testedTriggers[finding.Symptom])];
+    }
 }

@@ -19,12 +19,19 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     private readonly HashSet<FaultAt> _tried = [];
     private int _countings, _misses, _hits, _running, _testsWithoutCure;
     private long _spentNs;
-    private bool _swapsFollowers, _hasComparedState;
+    private bool _swapsFollowers;
+    private ActivityMemory _memory = ActivityMemory.None;
 
     public Activity Activity => activity;
 
-    /// <summary>The steps of the activity's first run without faults; empty before that.</summary>
-    public ImmutableArray<SeenStep> Steps { get; private set; } = [];
+    /// <summary>What the activity's first run without faults has shown; null before that.</summary>
+    public CountedSteps? Counted { get; private set; }
+
+    /// <summary>The steps of that run; empty before it.</summary>
+    public ImmutableArray<SeenStep> Steps => Counted?.Steps ?? [];
+
+    /// <summary>The share of its classes that the last validation covered.</summary>
+    public double ShareCoveredLast => _memory.Ages.Values.DefaultIfEmpty().Average(age => age == 1 ? 1 : 0);
 
     /// <summary>The faults and actions that the activity can have on this system.</summary>
     public ImmutableArray<FuzzFault> Possible { get; private set; } = [];
@@ -38,6 +45,10 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     /// <summary>The coverage classes, in the order of their first steps.</summary>
     public ImmutableArray<CoverageClass> Classes { get; private set; } = [];
 
+    /// <summary>The state of each class, by its key; null if there is none.</summary>
+    public IReadOnlyDictionary<string, ClassState>? ClassStates =>
+        Classes.IsEmpty ? null : Classes.DistinctBy(each => each.Key).ToDictionary(each => each.Key, each => each.State);
+
     /// <summary>Why the most recent uncounted episode was not triggered; null if all episodes counted.</summary>
     public string? WhyNot { get; private set; }
 
@@ -47,7 +58,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     public bool IsUntestable { get; private set; }
 
     /// <inheritdoc cref="EpisodeRun.Summary"/>
-    public string? Summary { get; private set; }
+    public string? Summary => Counted?.Summary;
 
     /// <summary>The failed setups since the last one that worked.</summary>
     public SetupFailures SetupFailures { get; } = new();
@@ -83,14 +94,14 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     public bool NeedsSmallSteps { get; private set; }
 
     /// <summary>Whether a node's state can be compared before a restart.</summary>
-    public bool ComparesStates { get; private set; }
+    public bool ComparesStates => Counted is { ComparesStates: true };
 
     /// <summary>
     /// Whether the next episode must avoid anything that could repair the node, because every test so far may have hidden damage that way.
     /// This is less urgent if the node's state was compared, but still needed, because a digest may cover only the log.
     /// </summary>
     public bool WantsTestWithoutCure =>
-        _testsWithoutCure == 0 && !activity.IsRecovery && Turns >= (_hasComparedState ? UrgentAttempts : 0);
+        _testsWithoutCure == 0 && !activity.IsRecovery && Turns >= (Counted is { HasUncheckedRestart: false } ? UrgentAttempts : 0);
 
     private bool IsUncounted => Steps.IsEmpty && !IsUntestable && Failures < (activity.TestsScale ? 1 : 3);
 
@@ -106,6 +117,16 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
                 ? StartingState.Default.With(StartingState.Step, $"{Uptime.SearchStepSeconds}").For(activity)
                 : _countings + Failures < 2 ? StartingState.WithClients(activity) : StartingState.Default,
         };
+
+    /// <summary>Takes over what is known before the first episode. A test of scale that has not passed must run again.</summary>
+    public void Remember(ActivityMemory memory)
+    {
+        _memory = memory;
+        if (memory.Counted is not { } counted || (activity.TestsScale && !memory.HasPassed))
+            return;
+        _hits = memory.HasPassed ? 1 : 0;
+        ListClasses(counted);
+    }
 
     /// <summary>Whether this search or an earlier one has seen a fault hit at its step.</summary>
     public bool WasTried(FaultAt fault) => _tried.Contains(fault) || (earlier.Count > 0 && earlier.Contains($"{activity}: {fault}"));
@@ -229,9 +250,20 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
 
     private void Learn(EpisodeOutcome counting, SystemProfile profile)
     {
-        (Steps, Possible, IsUntestable, Summary) = (counting.Steps, counting.PossibleFaults, false, counting.Summary);
-        (ComparesStates, _hasComparedState) = (counting.ComparesStates, !counting.HasUncheckedRestart);
         _testsWithoutCure += counting.Episode.HasRestart ? 0 : 1;
+        var starts = counting.Episode.Start.Without(StartingState.Swap).AndBoundaries(activity, profile);
+        ListClasses(new(counting.Steps, [.. counting.PossibleFaults.Select(each => each.Name)], [.. starts.Select(e => $"{activity}{e}")])
+        {
+            ComparesStates = counting.ComparesStates,
+            HasUncheckedRestart = counting.HasUncheckedRestart,
+            Summary = counting.Summary,
+        });
+    }
+
+    private void ListClasses(CountedSteps counted)
+    {
+        (Counted, IsUntestable) = (counted, false);
+        Possible = [.. FuzzFault.All.Where(each => counted.Faults.Contains(each.Name))];
         Faults =
         [
             .. from seen in activity.IsWalk ? [] : Steps
@@ -241,49 +273,19 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
         ];
         Classes =
         [
-            .. from start in counting.Episode.Start.Without(StartingState.Swap).AndBoundaries(activity, profile)
+            .. from start in counted.Starts.Select(episode => Episode.Parse(episode).Start)
                from same in Faults.GroupBy(each => (Fault: each.Kind.ClassAt(each.Target!), Step: each.Target!.Class))
                where same.Any(each => each.Kind.MinNodes <= activity.MinNodes)
-               let turns = start.HasDefaultData ? same.Count(WasTried) : 0
-               select new CoverageClass(same.Key.Fault, same.Key.Step, start, [.. same]) { Turns = turns, WasCoveredEarlier = turns > 0 },
+               select new CoverageClass(same.Key.Fault, same.Key.Step, start, [.. same]),
         ];
+
+        // The trends of earlier versions have only the faults that were tried, without their starting states.
+        var hasOnlyFaults = _memory is { Ages.Count: 0, Classes.Count: 0 };
+        foreach (var each in Classes)
+        {
+            var wasTried = hasOnlyFaults && each.Start.HasDefaultData && each.Instances.Any(WasTried);
+            each.Age = wasTried ? 1 : _memory.Ages.GetValueOrDefault(each.Key);
+            each.Restore(_memory.Classes.GetValueOrDefault(each.Key));
+        }
     }
-}
-
-/// <summary>
-/// A class of faults at a class of steps, in one activity and starting state. The search covers every class before it repeats one.
-/// </summary>
-internal sealed class CoverageClass(string fault, string step, StartingState start, FaultAt[] instances)
-{
-    /// <summary>The steps of an activity vary a little, so a class whose fault was not triggered gets a second attempt.</summary>
-    private const int MaxMisses = 2;
-
-    public string Fault => fault;
-
-    public string Step => step;
-
-    public StartingState Start => start;
-
-    public IReadOnlyList<FaultAt> Instances => instances;
-
-    /// <summary>How often it was planned, not counting episodes in which an earlier fault kept it from firing.</summary>
-    public int Turns { get; set; }
-
-    /// <summary>How often it was the first fault of an episode, and was not seen to take effect.</summary>
-    public int Misses { get; set; }
-
-    /// <summary>Whether it has ever failed to fire when it was not the first fault of an episode.</summary>
-    public bool WasSkipped { get; set; }
-
-    /// <summary>Whether one of its faults has hit, but a later fault or restart may have repaired the damage.</summary>
-    public bool WasMasked { get; set; }
-
-    /// <summary>Whether one of its faults took effect in an episode whose final checks could have shown the damage.</summary>
-    public bool IsCovered { get; set; }
-
-    /// <summary>Whether one of its faults took effect in an earlier search. That is not stored for starting states at boundaries.</summary>
-    public bool WasCoveredEarlier { get; init; }
-
-    /// <summary>Whether its faults do not fire, so that more time would hardly cover it.</summary>
-    public bool IsUnreachable => !IsCovered && Misses >= MaxMisses;
 }

@@ -103,8 +103,9 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
 
     private Episode? ChooseActivity(EpisodeSlot slot)
     {
-        _turns = tallies.SelectMany(tally => tally.Classes.Where(each => each.Turns > 0).Select(each => (tally.Activity.Name, Class: each)))
-            .AggregateBy(each => (each.Name, each.Class.Fault, each.Class.Step), 0, (sum, each) => sum + each.Class.Turns).ToDictionary();
+        _turns = tallies.SelectMany(tally => tally.Classes.Where(each => !each.IsUntried).Select(each => (tally.Activity.Name, Class: each)))
+            .AggregateBy(each => (each.Name, each.Class.Fault, each.Class.Step), 0, (sum, each) => sum + each.Class.RecentTurns)
+            .ToDictionary();
         _triedPairs = [.. _turns.Keys.Select(key => (key.Fault, key.Step))];
         var weights = tallies.Where(tally => !tally.Classes.IsEmpty)
             .ToDictionary(tally => tally, tally => MinWeight + tally.Classes.Sum(each => Novelty(tally, each)));
@@ -119,7 +120,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
             orderby tally is { IsWaiting: true, Activity.IsFirstStart: true } && slot.Profile.IsMeasured descending,
                 tally.IsWaiting && slot.Learns(tally.Activity.Command) descending,
                 defersNew && tally.Turns == 0,
-                tally.IsWaiting descending, tally.SpentNs / weights.GetValueOrDefault(tally, average)
+                tally.IsWaiting descending, tally.SpentNs / weights.GetValueOrDefault(tally, average), tally.ShareCoveredLast
             select tally;
         return ranked.Select(tally => Choose(tally, slot) is { } episode ? tally.WithRoles(episode) : null)
             .FirstOrDefault(episode => episode is not null);
@@ -130,7 +131,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     /// any activity has had the same fault at the same kind of step, so that each such pair is tried before one is repeated.
     /// </summary>
     private double Novelty(ActivityTally tally, CoverageClass each) =>
-        (_triedPairs.Contains((each.Fault, each.Step)) ? 0.5 : 1) / Math.Pow(1 + each.Turns, 2)
+        (_triedPairs.Contains((each.Fault, each.Step)) ? 0.5 : 1) * each.Novelty
         / (1 + _turns.GetValueOrDefault((tally.Activity.Name, each.Fault, each.Step)));
 
     private Episode? Choose(ActivityTally tally, EpisodeSlot slot)
@@ -190,7 +191,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         foreach (var step in laterSteps.TakeWhile(_ => faults.Count < MaxFaults && !faults[^1].Kind.ComesLast))
         {
             var next = _random.Shuffle(step.Where(each => !each.IsUnreachable && each.Instances.Any(CanFollow)))
-                .MaxBy(each => (each.Turns == 0 && each.Fault == lead.Fault, Novelty(tally, each)));
+                .MaxBy(each => (each.IsUntried && each.Fault == lead.Fault, Novelty(tally, each)));
             if (next is null)
                 continue;
             faults.Add(ChooseInstance(tally, next, CanFollow));
@@ -213,7 +214,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
 
         // An activity starts over after a crash. So crashes come first, because one episode covers them at all its steps.
         var crashes = groups.Where(same => same.Key.Fault == FuzzFault.CrashClass)
-            .Select(same => same.Where(each => each.Turns == 0).ToList())
+            .Select(same => same.Where(each => each.IsUntried).ToList())
             .FirstOrDefault(open => open.Exists(each => !each.WasSkipped) || open.Count > FewSteps);
 
         // Among equally new classes, a kind of fault that the activity has never had comes first.
@@ -228,7 +229,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
 
     private Episode WithStart(Activity activity, FaultAt[] faults, EpisodeSlot slot)
     {
-        var pasts = EarlierEvent.All.Where(past => past.IsPossible(slot.Abilities!) && slot.Allows(past.Command))
+        var pasts = EarlierEvent.All.Where(past => slot.Abilities is { } has && past.IsPossible(has) && slot.Allows(past.Command))
             .Where(past => slot.AllowsRestarts || !past.Restarts)
             .Where(past => !past.NeedsSnapshots || slot is { AllowsSnapshots: true, Profile.SnapshotEntries: > 0 });
         return new(activity, [.. faults]) { Start = StartingState.CreateRandom(activity, slot.Profile.HasTerms, [.. pasts], ref _random) };

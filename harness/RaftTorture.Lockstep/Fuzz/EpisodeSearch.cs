@@ -29,11 +29,20 @@ internal sealed class EpisodeSearch
     private int? _failedLargeTrials = 0;
 
     /// <param name="tried">The episodes that earlier searches have tried.</param>
-    public EpisodeSearch(IEnumerable<Activity> activities, long seed, IEnumerable<string>? tried = null)
+    /// <param name="memory">What is known about each activity, by its id; null for nothing.</param>
+    public EpisodeSearch(
+        IEnumerable<Activity> activities, long seed, IEnumerable<string>? tried = null,
+        IReadOnlyDictionary<string, ActivityMemory>? memory = null)
     {
         var earlier = (tried ?? []).ToHashSet();
         Tallies = [.. activities.Select(activity => new ActivityTally(activity, earlier))];
-        _order = new EpisodeOrder(Tallies, new SeededRandom(seed).Fork("episodes"));
+        foreach (var tally in Tallies)
+            tally.Remember(memory?.GetValueOrDefault(tally.Activity.Id) ?? ActivityMemory.None);
+
+        // A resumed search has the seed that it had before, but must not repeat its random sequences.
+        var random = new SeededRandom(seed).Fork("episodes");
+        var isResumed = Tallies.Any(tally => tally.Counted is not null);
+        _order = new EpisodeOrder(Tallies, isResumed ? random.Fork($"after {earlier.Count} faults") : random);
     }
 
     public ImmutableArray<ActivityTally> Tallies { get; }

@@ -24,7 +24,13 @@ internal sealed class FuzzSearch(
     /// <summary>Once there are findings, the search ends this much earlier, to leave time to compare its last failures with them.</summary>
     private const double ReserveSeconds = 20, MaxReserveShare = 1.0 / 3;
 
-    /// <summary>A failure gets its id only when the ledger is read, because later replays decide it.</summary>
+    /// <summary>How many failures may wait for replays, and how many inconclusive trials are kept. Each has files on the disk.</summary>
+    private const int MaxBacklog = 24;
+
+    /// <summary>The entries that only add to a count. A night has thousands of them, and its ledger is read after each trial.</summary>
+    private readonly Dictionary<LedgerEntry, int> _counts = [];
+
+    /// <summary>The other entries. A failure gets its id only when the ledger is read, because later replays decide it.</summary>
     private readonly List<(LedgerEntry Entry, FailureShrinker? Failure)> _entries = [];
 
     private readonly List<EpisodeReplay> _replays =
@@ -38,24 +44,39 @@ internal sealed class FuzzSearch(
     private readonly HashSet<string> _stalls = [], _completed = [];
     private readonly ShrinkBudget _budget = new();
     private int _trials;
+    private bool _hasStayedInconclusive;
 
     public EpisodeSearch Episodes => episodes;
 
     public Triage Triage { get; } = new(knownIds ?? []);
 
+    /// <summary>The share of the time limit that is kept for repeating the last episodes, if they are inconclusive or fail.</summary>
+    public double RetryShare { get; set => field = Math.Min(value, MaxReserveShare); }
+
+    /// <summary>Whether another method of the validation has a new finding.</summary>
+    public bool HasFailedElsewhere { get; set; }
+
     public override Ledger Ledger => new([
         .. episodes.Tallies.Where(tally => tally.IsUntestable || tally.Episodes == 0).Select(tally => new LedgerEntry(
             tally.Activity.Id,
             tally.IsUntestable ? new TrialOutcome.MissingPrerequisite(tally.WhyNot!) : new TrialOutcome.NotTriggered("it had no trial"))),
+        .. _counts.Select(each => each.Key with { Count = each.Value }),
         .. _entries.Select(each => each.Failure is { } failure ? EntryOf(each.Entry, failure) : each.Entry),
     ]);
 
     public override bool HasFinding => Triage.HasSettledFinding;
 
     public override IEnumerable<string> KeptTrials =>
-        Triage.Kept.Select(finding => finding.Failure.Trial).Union(_inconclusive.Values.Select(each => each.Trial));
+        Triage.Kept.Select(finding => finding.Failure.Trial).Union(_inconclusive.Values.Take(MaxBacklog).Select(each => each.Trial));
 
     public override IEnumerable<ReplayResult> ReplayResults => _replays.SelectMany(replay => replay.Results(Triage));
+
+    /// <summary>Repeats the episodes that were inconclusive when the search was interrupted, so that a pass can resolve them.</summary>
+    public void RepeatFirst(IEnumerable<string> inconclusive)
+    {
+        foreach (var text in inconclusive.Where(text => Episode.WhyInvalid(text) is null && _inconclusive.TryAdd(text, ("", Repeats: 1))))
+            _repeats.Enqueue(Episode.Parse(text));
+    }
 
     public Plan PlanOf(IEnumerable<Episode> batch, int? snapshotThreshold = null)
     {
@@ -93,7 +114,8 @@ internal sealed class FuzzSearch(
     /// Whether shrinking has a limited share of the time. Until there is a new finding it comes first, because the verdict depends on
     /// whether each failure is an expected one. With costly starts, that could take all of the time.
     /// </summary>
-    private bool LimitsShrinking => (Triage.HasNewFinding || (HasCostlyStarts && !plan.StopAtViolation)) && _replays is [];
+    private bool LimitsShrinking => (HasFailedElsewhere || Triage.HasNewFinding || (HasCostlyStarts && !plan.StopAtViolation))
+        && _replays is [] && Triage.UnfinishedCount <= MaxBacklog;
 
     /// <summary>The failure that is shrunk before the search continues; null for none.</summary>
     private FailureShrinker? UrgentFailure() =>
@@ -139,7 +161,8 @@ internal sealed class FuzzSearch(
     /// <summary>Whether another episode may begin. Otherwise its cluster makes room for shrinking.</summary>
     private bool MaySearch(double elapsedShare)
     {
-        IsOutOfTime |= Triage.HasTriggers && elapsedShare > 1 - Math.Min(ReserveSeconds / plan.TimeLimitSeconds, MaxReserveShare);
+        var comparisonShare = Triage.HasTriggers ? Math.Min(ReserveSeconds / plan.TimeLimitSeconds, MaxReserveShare) : 0;
+        IsOutOfTime |= Math.Max(comparisonShare, RetryShare) is > 0 and var reserve && elapsedShare > 1 - reserve;
         _budget.AdvanceTo(elapsedShare);
         var mustShrink = LimitsShrinking ? UrgentFailure() is not null : Triage.HasBacklog;
         return !IsOutOfTime && !mustShrink && !(plan.StopAtViolation && Triage.All.Count > 0);
@@ -275,22 +298,31 @@ internal sealed class FuzzSearch(
         var (episode, text) = (outcome.Episode, $"{outcome.Episode}");
         if (outcome.IsInconclusive)
             _inconclusive[text] = (trial, _inconclusive.GetValueOrDefault(text).Repeats);
-        _entries.Add((EntryOf(episode, outcome switch
+        Record(EntryOf(episode, outcome switch
         {
             { IsInconclusive: true } => new TrialOutcome.Inconclusive($"{text}: {outcome.WhyNot}"),
             { WhyNot: { } why } => new TrialOutcome.NotTriggered(why),
             _ => new TrialOutcome.Passed(CountsForSubject: episode.IsTest),
-        }), null));
+        }));
         if (outcome.WhyNot is null)
-        {
             _inconclusive.Remove(text);
-        }
-        else if (_inconclusive.TryGetValue(text, out var open) && _inconclusive.Values.All(each => each.Repeats < MaxRepeats))
-        {
-            // Once an episode has stayed inconclusive, no repeat of another can change the verdict.
-            _inconclusive[text] = open with { Repeats = open.Repeats + 1 };
-            _repeats.Enqueue(episode);
-        }
+        if (!_inconclusive.TryGetValue(text, out var open))
+            return;
+
+        // Once an episode has stayed inconclusive, no repeat of another can change the verdict.
+        _hasStayedInconclusive |= open.Repeats >= MaxRepeats;
+        if (_hasStayedInconclusive)
+            return;
+        _inconclusive[text] = open with { Repeats = open.Repeats + 1 };
+        _repeats.Enqueue(episode);
+    }
+
+    private void Record(LedgerEntry entry)
+    {
+        if (entry is { Trial: "", Outcome: TrialOutcome.Passed or TrialOutcome.Skipped })
+            _counts[entry] = _counts.GetValueOrDefault(entry) + 1;
+        else
+            _entries.Add((entry, null));
     }
 
     /// <summary>Records the outcomes of the checks, however the trial ended, because each warning is given only once.</summary>
@@ -303,10 +335,11 @@ internal sealed class FuzzSearch(
     }
 
     /// <summary>Records each completed check only once, so that the ledger of a long search stays small.</summary>
-    private void RecordChecks(Episode episode, IEnumerable<TrialOutcome> outcomes) => _entries.AddRange(
-        from outcome in outcomes
-        where outcome is not TrialOutcome.Checked(var check) || _completed.Add(check)
-        select (new LedgerEntry(SubjectOf(episode), outcome.WithCommand($"fuzz --episode '{episode}'")), (FailureShrinker?)null));
+    private void RecordChecks(Episode episode, IEnumerable<TrialOutcome> outcomes)
+    {
+        foreach (var outcome in outcomes.Where(each => each is not TrialOutcome.Checked(var check) || _completed.Add(check)))
+            Record(new LedgerEntry(SubjectOf(episode), outcome.WithCommand($"fuzz --episode '{episode}'")));
+    }
 
     private LedgerEntry EntryOf(Episode episode, TrialOutcome outcome) =>
         new(SubjectOf(episode), outcome) { Trial = _inconclusive.ContainsKey($"{episode}") ? $"{episode}" : "" };

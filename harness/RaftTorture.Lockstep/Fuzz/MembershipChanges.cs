@@ -324,6 +324,7 @@ internal sealed class MembershipChanges(Conductor c)
     /// <returns>False if the start failed, so that the node must be added first.</returns>
     private bool Start(Replacement replacement)
     {
+        var wasPeerBehind = replacement.IsShown && !IsListedByAll(replacement.Node);
         if (c.Processes.Join(replacement.Node) is not { } failure)
         {
             replacement.Enter(Stage.Adding);
@@ -333,9 +334,28 @@ internal sealed class MembershipChanges(Conductor c)
         // The start command names all nodes as members, and the node may compare that with the cluster, as etcd does.
         if (!IsOrderUnknown && Open.Any(each => each != replacement && (each.Stage > Stage.Removing || each.Attempts > 0)))
             throw GiveUp(Waivers.CommandBlocked, "a new member did not start; its peer list may name a removed node", failure);
+        if (wasPeerBehind)
+            return StartAgain(replacement, failure);
         SetupFailedException.Require(IsOrderUnknown && replacement is { IsAddedFirst: false, Attempts: 0 }, failure);
         c.Processes.Wipe(replacement.Node);
         replacement.IsAddedFirst = true;
         return false;
     }
+
+    /// <summary>
+    /// Starts a new member again once all nodes list it, as an operator would. It may have asked a node that had not applied its addition
+    /// yet, for example after a restart.
+    /// </summary>
+    private bool StartAgain(Replacement replacement, string failure)
+    {
+        var node = replacement.Node;
+        c.Processes.Wipe(node);
+        c.AddToTimeline($"{node} did not start, while some nodes did not list it yet. The operator waits for them.");
+        return c.Elapse(ActiveNodes, 4 * LongestTimeout, () => IsListedByAll(node)) ? Start(replacement)
+            : throw GiveUp(Waivers.CommandBlocked, "a new member did not start while some nodes did not list it", failure);
+    }
+
+    /// <summary>Whether all running nodes list a node. In some systems only the leader reports the members.</summary>
+    private bool IsListedByAll(Member node) =>
+        ActiveNodes.Except([node]).All(other => c.Cluster.AskMembers(other.Name)?.Has(node.Name) ?? !c.Profile.AreMembersComparable);
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 
 namespace RaftTorture.Lockstep.Fuzz;
@@ -16,15 +17,18 @@ internal sealed partial record SeenStep(StepId Step, int Bytes = 0, DiskCall? Ca
     public bool IsIncoming { get; init; }
 
     /// <summary>For a message: whether it is much larger than a heartbeat, so that it probably has a snapshot or many entries.</summary>
+    [JsonInclude]
     public bool IsLarge { get; private init; }
 
     /// <summary>What led to the step, such as the previous disk call. For example, an fsync has another purpose after a rename.</summary>
+    [JsonInclude]
     public string Context { get; private init; } = "";
 
     /// <summary>How many earlier steps of its episode have the same <see cref="Class"/>.</summary>
     public int Occurrence { get; init; }
 
     /// <summary>What happens at the step: one call on one kind of file, or a small or large message in one direction.</summary>
+    [JsonIgnore]
     public string Action => Step.Kind switch
     {
         StepKind.Disk => $"{Call!.Name} {_file}",
@@ -33,6 +37,7 @@ internal sealed partial record SeenStep(StepId Step, int Bytes = 0, DiskCall? Ca
     };
 
     /// <summary>The action and its context. Steps of the same class count as equivalent places for a fault.</summary>
+    [JsonIgnore]
     public string Class => Context == "" ? Action : $"{Action} after {Context}";
 
     /// <summary>Returns the step with its size category, context and occurrence, which depend on the earlier steps.</summary>

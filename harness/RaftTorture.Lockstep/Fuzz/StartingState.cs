@@ -114,7 +114,7 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
                 settings.Add((each.Name, $"{number}"));
         }
 
-        if (random.Below(4) == 0)
+        if (random.Below(4) == 0 && possible.Count > 0)
             settings.Add((random.Pick(Roles), string.Join('+', random.Shuffle(possible).Take(1 + random.Below(2)))));
         return new([.. settings]);
     }

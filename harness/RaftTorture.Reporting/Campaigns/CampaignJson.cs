@@ -41,6 +41,8 @@ public static class CampaignJson
         validation.Findings.Select(finding => finding.Example.BrokenRule).OfType<string>().Distinct().Count(),
         validation.Coverage.Classes.All,
         validation.Coverage.Classes.Covered,
+        validation.Coverage.Classes.Earlier,
+        validation.Coverage.Classes.NotTriggered,
         validation.Coverage.Operations.Count(operation => operation.Validity != Validity.Unknown),
         [.. validation.Ledger.Warnings.Select(warning => warning.Check).Distinct()]);
 
@@ -70,7 +72,8 @@ public static class CampaignJson
         string[]? Tested, GapEntry[]? Untested, RetestEntry[]? Retested, Totals? Totals);
 
     private sealed record Totals(
-        int RulesPassed, int RulesViolated, int FaultClasses, int FaultClassesCovered, int OperationsTested, string[] Warnings);
+        int RulesPassed, int RulesViolated, int FaultClasses, int FaultClassesCovered, int FaultClassesCoveredEarlier,
+        int FaultClassesNotTriggered, int OperationsTested, string[] Warnings);
 
     private sealed record RetestEntry(string Id, RetestStatus Status, string Evidence);
 

@@ -41,7 +41,11 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Tried { get; init; }
 
-    /// <summary>Identifies a validation that was interrupted; otherwise null. If that resumes, it replaces the line.</summary>
+    /// <inheritdoc cref="CampaignPlan.ClassAges"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, IReadOnlyDictionary<string, int>>? ClassAges { get; init; }
+
+    /// <summary>Identifies a validation that was interrupted, or merged without a shard; otherwise null. Its complete result replaces it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Interrupted { get; init; }
 
@@ -67,6 +71,7 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
         return point with
         {
             Tried = validation.IsRetest ? null : TriedTests.After(validation),
+            ClassAges = validation.IsRetest ? null : validation.Coverage.FaultClasses.Next(),
             Passed = [.. replayed.Where(each => each is { Count: > 0, Id: null }).Select(each => each.Finding)],
             Merged = [],
             Renamed = renamed is [] ? null : [.. renamed.Select(each => new RenamedFinding(each.Finding, each.Id!))],

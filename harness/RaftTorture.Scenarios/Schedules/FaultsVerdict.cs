@@ -106,13 +106,13 @@ public static class FaultsVerdict
     }
 
     /// <summary>
-    /// Whether an unconfirmed heal was confirmed at a later attempt, which is enough. A node may not start while it is cut off, and on a
-    /// busy machine a healed link or a resumed node may still look slow.
+    /// Whether an unconfirmed heal was confirmed at a later attempt, which is enough. A node may not start while it is cut off, or
+    /// report its clock while it starts. On a busy machine a healed link or a resumed node may still look slow.
     /// </summary>
     private static bool IsLateHeal(Receipt receipt, IReadOnlyList<Receipt> receipts) =>
         receipt is { Confirmed: false, IsHeal: true }
         && receipt.Kind is FaultKind.Kill or FaultKind.Power or FaultKind.Pause or FaultKind.Packet or FaultKind.Partition
-            or FaultKind.Custom
+            or FaultKind.Clock or FaultKind.Custom
         && receipts.Any(later =>
             later.Confirmed && later.StartNs > receipt.StartNs && later.F == receipt.F && later.Description == receipt.Description);
 

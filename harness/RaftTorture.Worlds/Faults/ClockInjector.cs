@@ -24,6 +24,8 @@ internal sealed class ClockInjector(
     Func<INode, CancellationToken, Task<TimeSpan?>> readMonotonicAsync)
     : IInjector, IFaultReapplier, IAsyncDisposable
 {
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(20);
+
     private readonly Dictionary<string, INode> _nodes = nodes.ToDictionary(node => node.Id);
     private readonly ConcurrentDictionary<string, ClockFault> _inForce = [];
     private readonly Dictionary<string, ClockRange> _baselines = [];
@@ -73,7 +75,7 @@ internal sealed class ClockInjector(
             return (process.IsAlive ? false : null, refusal);
         if (process.IsPaused)
             return (null, "it is paused and does not report its clock");
-        var effect = await new ClockCheck(ProbeOf(node), baseline).CheckAsync(wrong, cancellation);
+        var effect = await OnceServingAsync(process, () => new ClockCheck(ProbeOf(node), baseline).CheckAsync(wrong, cancellation), cancellation);
         if (fault is Fault.DriftClock { IsMonotonicToo: true } drift)
             effect = Both(effect, await CheckMonotonicAsync(node, drift.Ppm, drift.Ppm, cancellation));
         var why = effect.Confirmed ? null : await control.WhyNoEffectAsync(node.Id, process, cancellation);
@@ -107,10 +109,23 @@ internal sealed class ClockInjector(
             return (false, $"its clock did not stay wrong during its start: {lost}");
         if (process.IsPaused)
             return (false, "its clock was corrected, but it is paused and does not report it");
-        var effect = await new ClockCheck(ProbeOf(node), BaselineOf(node)).CheckCorrectedAsync(wrong, cancellation);
+        var effect = await OnceServingAsync(
+            process, () => new ClockCheck(ProbeOf(node), BaselineOf(node)).CheckCorrectedAsync(wrong, cancellation), cancellation);
         if (wrong?.Fault is Fault.DriftClock { IsMonotonicToo: true } drift)
             effect = Both(effect, await CheckMonotonicAsync(node, 0, drift.Ppm, cancellation));
         return (effect.Confirmed, effect.Evidence);
+    }
+
+    /// <summary>Checks a node's clock. A node that is starting cannot report it, so the check is repeated once the node is ready.</summary>
+    private static async Task<FaultEffect> OnceServingAsync(INodeProcess process, Func<Task<FaultEffect>> check, CancellationToken cancellation)
+    {
+        var (wasStarting, watch) = (!process.HasServed, Stopwatch.StartNew());
+        var effect = await check();
+        if (effect.Confirmed || !wasStarting)
+            return effect;
+        while (process is { IsAlive: true, HasServed: false, IsPaused: false } && watch.Elapsed < StartTimeout)
+            await Task.Delay(TimeSpan.FromSeconds(0.1), cancellation);
+        return process.HasServed ? await check() : effect;
     }
 
     /// <summary>Runs a request to the kernel. Returns the reason if it fails, or null.</summary>

@@ -44,6 +44,22 @@ public sealed class ClockInjectorTests
         Assert.That((wrong.Confirmed, right.Confirmed), Is.EqualTo((true, true)), $"{wrong.Evidence} / {right.Evidence}");
     }
 
+    [Test, Slow]
+    public async Task A_clock_fault_that_meets_a_starting_node_is_confirmed_when_the_node_is_ready([Values] bool isHeal)
+    {
+        await using var node = await LoneNode.StartAsync();
+        await using var kernel = new OwnKernel();
+        var (process, fault) = (((INode)node).Process!, new Fault.BumpClock(["n1"], 3_600_000));
+        await using var injector = new ClockInjector(
+            new VdsoClockControl(kernel), [node], async (_, end) => process.HasServed ? await ReadAsync(node, end) : null, NoMonotonic);
+        process.HasServed = true;
+        await ApplyAsync(injector, isHeal ? fault : fault.Heal!);
+        process.HasServed = false;
+        await using var start = new Timer(_ => process.HasServed = true, null, TimeSpan.FromSeconds(5), Timeout.InfiniteTimeSpan);
+
+        Assert.That((await ApplyAsync(injector, isHeal ? fault.Heal! : fault)).Confirmed, Is.True);
+    }
+
     [TestCaseSource(nameof(Faults))]
     [Slow]
     public async Task A_clock_fault_that_has_no_effect_is_not_confirmed(Fault fault)
