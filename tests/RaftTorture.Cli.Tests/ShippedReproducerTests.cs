@@ -6,14 +6,20 @@ namespace RaftTorture.Cli.Tests;
 /// <summary>The reproducers of known bugs that come with the tool.</summary>
 public class ShippedReproducerTests
 {
+    /// <summary>NuGet warns of a path of over 200 characters, with the package's name, version and folders.</summary>
+    private const int MaxNameLength = 90;
+
     [Test]
-    public void Every_file_is_read_and_is_named_after_its_id()
+    public void Every_file_is_read_and_is_named_after_its_id_or_the_beginning_of_a_long_one()
     {
         var folders = Directory.GetDirectories(Path.Combine(AppContext.BaseDirectory, "share", "reproducers"));
 
-        var ids = folders.SelectMany(folder => IdsOf(Path.GetFileName(folder)));
+        var ids = folders.SelectMany(folder => IdsOf(Path.GetFileName(folder))).ToList();
 
-        Assert.That(ids, Is.Not.Empty.And.EquivalentTo(folders.SelectMany(Directory.GetFiles).Select(Path.GetFileNameWithoutExtension)));
+        var names = folders.SelectMany(folder => Directory.GetFiles(folder).Order(StringComparer.Ordinal))
+            .Select(file => Path.GetFileNameWithoutExtension(file)).ToList();
+        Assert.That(names, Has.Count.EqualTo(ids.Count).And.Not.Empty.And.All.Length.AtMost(MaxNameLength));
+        Assert.That(ids.Zip(names, (id, name) => id.Length > MaxNameLength ? id[..name.Length] : id), Is.EqualTo(names));
     }
 
     [TestCase("hashicorp-raft/hashicorp-raft.yaml", true)]
