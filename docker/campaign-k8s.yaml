@@ -1,6 +1,7 @@
 # A campaign in four shards on Kubernetes (1.29 or newer). docs/worlds/containers.md has the commands to run it.
 # Each shard is a job with its own volume claim, so that no ReadWriteMany volume is needed. A pod that is deleted or evicted is replaced,
 # and resumes from the journal in its claim. The job campaign-merge is suspended until you resume it, and its result is the verdict.
+# Finished jobs do not run again, and their claims keep the old results, so delete both before the next campaign.
 apiVersion: v1
 kind: List
 items:
