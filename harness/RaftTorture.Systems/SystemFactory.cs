@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Text;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Files;
@@ -60,6 +62,15 @@ public sealed record SystemFactory(string Name, Func<SystemContext, ISystem> Mak
 
     /// <summary>The findings and gaps that its target file lists as expected; null if there are none.</summary>
     internal Expectations? Expected { get; init; }
+
+    /// <summary>A hash of its <see cref="Files"/>, followed by that of its second version if it has one.</summary>
+    /// <param name="images">The ids of its images.</param>
+    internal string Fingerprint(Plan plan, IEnumerable<string> images) =>
+        Combine(Files(plan).Select(Systems.Installation.HashOf).Concat(images)) + Other?.Fingerprint(plan, []);
+
+    /// <summary>One hash of several.</summary>
+    internal static string Combine(IEnumerable<string?> hashes) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(' ', hashes))))[..16];
 
     /// <summary>The services that are its nodes, if a Compose file starts it; otherwise null.</summary>
     internal ImmutableArray<string>? ComposeNodes { get; init; }

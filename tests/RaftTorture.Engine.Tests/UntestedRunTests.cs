@@ -5,6 +5,7 @@ using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Points;
 using RaftTorture.Engine.Verdicts;
 using RaftTorture.Running;
+using RaftTorture.Running.Files;
 using RaftTorture.Running.Tests.Fakes;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Points;
@@ -121,6 +122,25 @@ public sealed class UntestedRunTests
 
         Assert.That((strict.Validity, lenient.Validity), Is.EqualTo((Validity.Unknown, Validity.Valid)), lenient.Output);
         Assert.That(lenient.Output, Does.Contain("1 of 2 crash tests: 0 invalid, 0 unknown; not all were run: 50 % covered"));
+    }
+
+    [Test]
+    public void The_results_of_crash_points_are_not_resumed_after_the_program_has_changed()
+    {
+        var (program, folder) = (Path.Combine(_store.Root, "node"), Path.Combine(_store.Root, Store.Quick.Name));
+        var system = new SystemFactory("own", _ => throw new InvalidOperationException("no cluster is started")) { Files = _ => [program] };
+        var run = new TestRun(Store.Quick, () => RunDirectory.At(folder)) { System = system, CleanupFailed = _ => { } };
+        SweepsAfterOpening("first build");
+        Directory.Move(Directory.GetDirectories(folder).Single(), Path.Combine(folder, "20200101T000000Z"));
+
+        Assert.That((SweepsAfterOpening("first build"), SweepsAfterOpening("second build")), Is.EqualTo((1, 2)));
+
+        int SweepsAfterOpening(string build)
+        {
+            File.WriteAllText(program, build);
+            PointSweep.InStore(_store.Root, run, TextWriter.Null);
+            return Directory.GetDirectories(folder).Length;
+        }
     }
 
     private async Task<(Validity Validity, string Output)> SweepAsync(

@@ -68,12 +68,14 @@ public sealed class PointsCommand
                 ? percent
                 : throw new PlanException($"--min-coverage {parsed.GetValue(_minCoverage)} is not a percentage: give 0 to 100"),
         };
-        WorldSelector.Enter(ResolvedPlan.Resolve(plan, PlanOrigin.CommandLine));
+        var resolved = ResolvedPlan.Resolve(plan, PlanOrigin.CommandLine);
+        WorldSelector.Enter(resolved);
         using var interrupt = new Interrupt(
             "Stopping after this test. Run the same command again to resume. Press Ctrl-C again to quit at once.");
         var store = parsed.GetRequiredValue(_store);
         var problems = new RunProblems(error);
-        var sweep = PointSweep.InStore(store, problems.TestRunOf(plan, store) with { Programs = programs }, output);
+        var template = problems.TestRunOf(plan, store) with { System = resolved.System, Programs = programs };
+        var sweep = PointSweep.InStore(store, template, output);
         return problems.ExitCodeOf(await sweep.PlayAsync(options, interrupt.Token));
     }
 

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using RaftTorture.Campaigns;
 using RaftTorture.Engine.Points;
 using RaftTorture.Lockstep.Fuzz;
@@ -62,16 +61,7 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
 
     /// <summary>A hash of the target file, and of the programs and other files that it names; null for the reference system.</summary>
     /// <param name="images">The ids of its images.</param>
-    public string? Fingerprint(IEnumerable<string> images)
-    {
-        return system is null ? null : Hash(system, images) + (system.Other is { } other ? Hash(other, []) : "");
-
-        string Hash(SystemFactory version, IEnumerable<string> ids)
-        {
-            var hashes = version.Files(_run).Select(file => Installation.HashOf(file) ?? "").Concat(ids);
-            return Convert.ToHexStringLower(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(string.Join(' ', hashes))))[..16];
-        }
-    }
+    public string? Fingerprint(IEnumerable<string> images) => system?.Fingerprint(_run, images);
 
     /// <exception cref="PlanException">The method of the case cannot test this system.</exception>
     internal Plan PlanOf(CampaignCase each, CampaignPlan campaign)

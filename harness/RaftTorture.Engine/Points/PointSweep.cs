@@ -20,6 +20,7 @@ namespace RaftTorture.Engine.Points;
 public sealed class PointSweep
 {
     private const string PlanFile = "plan.yaml", PointsFile = "points.jsonl", ResultsFile = "strikes.jsonl", JUnitFile = "junit.xml";
+    private const string FingerprintFile = "fingerprint";
     private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
 
     private readonly string _directory;
@@ -66,7 +67,7 @@ public sealed class PointSweep
         : OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess ? WorldCatalog.Netns
         : WorldCatalog.Local;
 
-    /// <summary>Opens the newest sweep with this plan if it is unfinished, or else creates a new one.</summary>
+    /// <summary>Opens the newest sweep with this plan if it is unfinished and its system is unchanged, or else creates a new one.</summary>
     /// <param name="template">
     /// The run from which all tests are derived. Its plan has no faults, and each test gets its own directory below the sweep's.
     /// </param>
@@ -78,14 +79,19 @@ public sealed class PointSweep
         var text = $"# {string.Join(' ', template.Programs.Flags)}\n{PlanYaml.Write(plan)}";
         var begun = (Directory.Exists(folder) ? Directory.EnumerateDirectories(folder) : []).OrderDescending(StringComparer.Ordinal)
             .FirstOrDefault(each => File.Exists(Path.Combine(each, PlanFile)) && File.ReadAllText(Path.Combine(each, PlanFile)) == text);
-        if (begun is null || IsFinished(begun, plan))
+        var fingerprint = template.System?.Fingerprint(plan, []) ?? "";
+        if (begun is null || IsFinished(begun, plan) || HasChanged(Path.Combine(begun, FingerprintFile)))
         {
             begun = Path.Combine(folder, DateTimeOffset.UtcNow.ToString(TimeFormat));
             Directory.CreateDirectory(begun);
+            AtomicFile.Write(Path.Combine(begun, FingerprintFile), fingerprint);
             AtomicFile.Write(Path.Combine(begun, PlanFile), text);
         }
 
         return new PointSweep(begun, template, output);
+
+        // A sweep of an earlier release has no fingerprint, and still resumes.
+        bool HasChanged(string file) => File.Exists(file) && File.ReadAllText(file) != fingerprint;
     }
 
     /// <returns>Valid only if the nodes fsync under load, enough tests have run, and all of those were valid.</returns>
