@@ -1,9 +1,12 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using RaftTorture.Campaigns;
 using RaftTorture.Cli.Campaigns;
+using RaftTorture.EndToEnd.Tests;
 using RaftTorture.Engine.Campaigns;
+using RaftTorture.Scenarios.Plans;
 using RaftTorture.TestKit;
 
 namespace RaftTorture.Cli.Tests;
@@ -118,6 +121,71 @@ public class CampaignTests
     public void Simulated_seeds_of_another_build_are_not_resumed() => Assert.That(
         new CampaignIdentity(new CampaignPlan(), "old", Shard.Whole).DifferenceFrom(new(new CampaignPlan(), "new", Shard.Whole)),
         Is.EqualTo("another build started it"));
+
+    [Test]
+    public async Task A_finished_campaign_says_that_it_tested_nothing_now_and_when_it_ran()
+    {
+        File.WriteAllText(In("plan.yaml"), "seeds: 1");
+        var first = await Invocation.OfAsync("campaign", In("plan.yaml"), "--out", In("out"));
+        var identity = JsonNode.Parse(File.ReadAllText(In("out/campaign.json")))!;
+        identity["began"] = identity["began"]!.GetValue<DateTimeOffset>().AddYears(-1);
+        File.WriteAllText(In("out/campaign.json"), identity.ToJsonString());
+
+        var again = await Invocation.OfAsync("campaign", In("plan.yaml"), "--out", In("out"));
+
+        Assert.That(first.Output, Does.Not.Contain("Nothing was tested"));
+        Assert.That(again.ExitCode, Is.EqualTo(ExitCode.Valid));
+        Assert.That(again.Output, Does.StartWith("Nothing was tested now").And.EndWith(first.Output));
+        Assert.That(again.Output, Does.Contain($"{identity["began"]!.GetValue<DateTimeOffset>():yyyy-MM-dd HH:mm}"));
+    }
+
+    [TestCase("systems: ['@/tiny-raft.yaml']", "tiny_raft.py")]
+    [TestCase("controls: ['@/tiny-raft.yaml']", "tiny-raft.yaml")]
+    [TestCase("run-flags: ['--node-binary=@/node']", "node")]
+    [TestCase("run-flags: [--node-binary, '@/node']", "node.dll")]
+    public async Task The_fingerprint_changes_with_the_files_of_a_node(string fields, string changed)
+    {
+        await Invocation.OfAsync("target", "new", In("tiny-raft.yaml"), "--from", "tiny-raft");
+        File.WriteAllText(In("node"), "program");
+        File.WriteAllText(In("node.dll"), "code");
+        File.WriteAllText(In("plan.yaml"), $"worlds: [local]\n{fields.Replace("@", _folder.FullName)}");
+        var plan = CampaignDefaults.Resolve(CampaignYaml.Load(In("plan.yaml"))).Plan;
+        var (before, same) = (await CampaignFingerprint.ComputeAsync(plan), await CampaignFingerprint.ComputeAsync(plan));
+
+        File.AppendAllText(In(changed), "# changed\n");
+
+        Assert.That(before, Is.EqualTo(same).And.Not.EqualTo(await CampaignFingerprint.ComputeAsync(plan)));
+    }
+
+    [Test, Slow]
+    public async Task A_broken_node_is_not_valid_in_the_directory_of_a_valid_campaign()
+    {
+        Need.Program("python3");
+        await Invocation.OfAsync("target", "new", In("my.yaml"), "--from", "tiny-raft");
+        File.WriteAllText(In("plan.yaml"), $$"""
+            {seeds: 1, systems: ['{{In("my.yaml")}}'], worlds: [local], nemeses: [none], run-flags: [--node-count=3, --time-limit=3]}
+            """);
+        var working = await Invocation.OfAsync("campaign", In("plan.yaml"), "--out", In("out"));
+        File.WriteAllText(In("tiny_raft.py"), "raise SystemExit(1)");
+
+        var broken = await Invocation.OfAsync("campaign", In("plan.yaml"), "--out", In("out"));
+
+        Assert.That((working.ExitCode, broken.ExitCode), Is.EqualTo((ExitCode.Valid, ExitCode.BadArguments)), working.Output);
+        Assert.That(broken.Output, Is.Empty);
+    }
+
+    [Test]
+    public void A_campaign_without_a_fingerprint_resumes_but_its_verdict_is_not_taken_for_that_of_todays_program()
+    {
+        var earlier = new CampaignIdentity(new CampaignPlan { Worlds = ["local"] }, "old build", Shard.Whole);
+        var outcome = CampaignSummary.Of(earlier.Plan, Shard.Whole, CampaignDirectory.At(In("out"), earlier).Journal());
+        var today = earlier with { Fingerprint = "0123456789abcdef" };
+        Assert.That(CampaignDirectory.At(In("out"), today).Identity.Fingerprint, Is.Null);
+
+        CampaignOutput.Save(outcome with { IsComplete = true }, In("out"), trend: null, Assert.Fail);
+
+        Assert.Throws<PlanException>(() => CampaignDirectory.At(In("out"), today));
+    }
 
     /// <summary>Docker Swarm can number its tasks only in the environment.</summary>
     [Test]

@@ -82,13 +82,19 @@ internal sealed class CampaignOptions
         var trend = parsed.GetValue(Trend) is not null || (isWhole && parsed.GetValue(Out) is null)
             ? Path.GetFullPath(TrendOf(parsed, plan.Name))
             : null; // A partial campaign must not update the trend: it would report the other parts' findings as gone.
+        if (trend is not null)
+            TrendPath.Demand(trend);
         var isPartOfValidation = plan.Methods is not null && shard != Shard.Whole;
         var continued = (isWhole || isPartOfValidation) && trend is not null && !plan.IsRetest ? TrendFile.Continue(trend, plan) : plan;
 
         // All shards of a validation must read the same trend, so only `merge` writes the next one.
         if (isPartOfValidation)
             (continued, trend) = (Validation.Divide(continued, shard), null);
-        var identity = new CampaignIdentity(continued.WithSaved(saved ?? []), BuildName, shard) { Fingerprint = fingerprint };
+        var identity = new CampaignIdentity(continued.WithSaved(saved ?? []), BuildName, shard)
+        {
+            Fingerprint = fingerprint,
+            Began = DateTimeOffset.UtcNow,
+        };
         var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
         var directory = parsed.GetValue(Out) is { } path
             ? CampaignDirectory.At(isBisection ? Path.Combine(path, plan.Name) : path, identity)
@@ -96,10 +102,12 @@ internal sealed class CampaignOptions
         using var claim = directory.Claim();
         plan = directory.Identity.Plan;
         var before = directory.Journal(Warn).Results.Count;
-        var resumed = before > 0 ? $", resumed after {before} runs" : "";
+        var resumed = before > 0 && !directory.IsFinished ? $", resumed after {before} runs" : "";
         var seeds = (shard == Shard.Whole ? "" : $", shard {shard}") + (plan.FirstSeed == 1 ? "" : $", from seed {plan.FirstSeed}")
             + (plan.Known?.Count ?? 0) switch { 0 => "", 1 => ", with 1 known finding", var many => $", with {many} known findings" };
-        error.WriteLine(plan.Methods is null
+        if (directory.IsFinished)
+            SayFinished(directory, output, Warn);
+        error.WriteLine(plan.Methods is null || directory.IsFinished
             ? $"campaign {plan.Name}{seeds}{resumed}, files in {directory.Path}"
             : plan.IsRetest ? VisibleText.Of($"Retesting {English.Count(plan.Known!.Count, "known finding")} of {plan.Systems[0]}")
             : VisibleText.Of($"validating {plan.Systems[0]} for {plan.BudgetMinutes} min{seeds}{(before > 0 ? ", resumed" : "")}"));
@@ -122,6 +130,15 @@ internal sealed class CampaignOptions
         CampaignSummary Summarize(bool isComplete) => CampaignSummary.Of(plan, shard, directory.Journal()) with { IsComplete = isComplete };
 
         void Warn(string line) => Failure.Say(line, error);
+    }
+
+    /// <summary>Says that the verdict which follows is an old one, wherever that verdict is printed.</summary>
+    private static void SayFinished(CampaignDirectory directory, TextWriter output, Action<string> warn)
+    {
+        var line = $"Nothing was tested now. This is the result of the finished run of {directory.Began.UtcDateTime:yyyy-MM-dd HH:mm} UTC. "
+            + "To test again, choose another directory with --out.";
+        output.WriteLine(line);
+        CampaignOutput.Try(() => CiJobOutput.Summarize($"{line}\n"), warn);
     }
 
     /// <summary>

@@ -29,24 +29,11 @@ internal static class CampaignResultWriter
             Print(outcome, lives, directory, output);
         if (summary is not null)
         {
-            Try(() => CiJobOutput.Summarize(summary), error);
+            CampaignOutput.Try(() => CiJobOutput.Summarize(summary), line => Failure.Say(line, error));
             CiJobOutput.Annotate(CampaignTrials.Of(outcome), output);
         }
 
         return ExitCode.Of(outcome.Validity);
-    }
-
-    /// <summary>Writes something. A failure is printed, and does not affect the verdict.</summary>
-    private static void Try(Action write, TextWriter error)
-    {
-        try
-        {
-            write();
-        }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-        {
-            Failure.Say(refused.Message, error);
-        }
     }
 
     /// <summary>

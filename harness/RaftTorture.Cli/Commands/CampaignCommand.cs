@@ -60,10 +60,10 @@ public sealed class CampaignCommand
             : PlayAsync(parsed, plan);
     }
 
-    private Task<int> PlayAsync(ParseResult parsed, CampaignPlan plan) =>
-        _options.RunAsync(parsed, plan, parsed.GetValue(_bisect), (directory, interrupt) => new CampaignRun(
+    private async Task<int> PlayAsync(ParseResult parsed, CampaignPlan plan) =>
+        await _options.RunAsync(parsed, plan, parsed.GetValue(_bisect), (directory, interrupt) => new CampaignRun(
             directory.Identity.Plan, directory.Identity.Shard, directory, world => RunnerOf(world, directory, parsed),
-            parsed.InvocationConfiguration.Error.WriteLine).PlayAsync(interrupt));
+            parsed.InvocationConfiguration.Error.WriteLine).PlayAsync(interrupt), await CampaignFingerprint.ComputeAsync(plan));
 
     private ICaseRunner RunnerOf(string world, CampaignDirectory directory, ParseResult parsed)
     {

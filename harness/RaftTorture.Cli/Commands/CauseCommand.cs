@@ -2,6 +2,7 @@ using System.CommandLine;
 using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Simulations;
 using RaftTorture.Cli.Simulations.Plans;
+using RaftTorture.Engine.Artifacts;
 using RaftTorture.Replica;
 using RaftTorture.Reporting.Replay;
 using RaftTorture.Scenarios.Traces;
@@ -64,6 +65,7 @@ public static class CauseCommand
             return difference is null ? ExitCode.Of(failing.Validity) : ExitCode.Unknown;
         }
 
+        OutputFile.Page.Demand(path);
         using var interrupt = new Interrupt("Stopping. Press Ctrl-C again to quit at once.");
         (failing, var cause, var isOutOfTime) = Search(failing, recorded.Hooks, isShrunk: !recorded.IsSeed, new Throttle(console.Error, TimeSpan.FromSeconds(2)), interrupt.Token);
         console.Output.WriteLine($"{recorded.Title}; {RunSize.Of(failing)}");
@@ -76,7 +78,7 @@ public static class CauseCommand
             trace.Explain(cause.Event.AtUs, $"From here on the finding is inevitable: {cause.Event.Words}.");
         var replayData = ReplayData.Of(trace.Lines.Select(line => TraceLine.Parse(line)), startNs: 0);
         var story = new ReplayStory(cause?.Event.AtUs ?? (failing.Finding.AtMs * 1_000), headline, [.. RunNarrative.Of(failing)]);
-        File.WriteAllText(path, ReplayPage.Render(recorded.Title, story, (recorded.Title, replayData)));
+        OutputFile.Page.Write(path, ReplayPage.Render(recorded.Title, story, (recorded.Title, replayData)));
         console.Output.WriteLine($"see it happen: {path}");
         return ExitCode.Invalid;
     }

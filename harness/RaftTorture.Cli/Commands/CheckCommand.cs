@@ -5,6 +5,7 @@ using RaftTorture.Checking.Models;
 using RaftTorture.Checking.Transactions;
 using RaftTorture.Cli.Checks;
 using RaftTorture.Cli.Help;
+using RaftTorture.Engine.Artifacts;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
@@ -153,11 +154,13 @@ public sealed class CheckCommand
         var targets = CheckTarget.Find(parsed.GetRequiredValue(_paths), index);
         if (parsed.GetValue(_report) is not null && targets.Count != 1)
             throw new PlanException($"--report is for a single history, and there are {targets.Count}: name one");
+        if (parsed.GetValue(_report) is { } report)
+            OutputFile.Page.Demand(report);
         var batch = new CheckBatch(options, mustBeExpected: parsed.GetResult(_expect) is { Implicit: false }, parsed.InvocationConfiguration.Error);
         var files = batch.Check(targets);
         var exitCode = ExitCode.OfBatch([.. files.Select(file => file.ExitCode)]);
         if (parsed.GetValue(_report) is { } page && batch.Report(files[0], Typed(parsed)) is { } html)
-            File.WriteAllText(page, html);
+            OutputFile.Page.Write(page, html);
         var output = parsed.InvocationConfiguration.Output;
         if (parsed.GetValue(_json))
             output.WriteLine(CheckJson.Of(files, options, exitCode));

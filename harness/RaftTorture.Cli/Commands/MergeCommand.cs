@@ -2,6 +2,7 @@ using System.CommandLine;
 using RaftTorture.Cli.Campaigns;
 using RaftTorture.Cli.Help;
 using RaftTorture.Engine.Campaigns;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Commands;
 
@@ -30,6 +31,11 @@ public static class MergeCommand
             var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
             var directory = parsed.GetRequiredValue(target);
             var outcome = ShardMerger.Merge(parsed.GetRequiredValue(parts), directory, notice => Failure.Say(notice, error));
+            if (CampaignDirectory.Exists(directory) && !CampaignDirectory.Open(directory).IsFinished)
+                throw new PlanException($"{directory} holds an unfinished campaign, which would look finished: choose another directory");
+            CampaignOutput.DemandRoom(directory, outcome.Plan);
+            if (parsed.GetValue(trend) is { } trendFile)
+                TrendPath.Demand(trendFile);
             return CampaignResultWriter.Write(outcome, directory, parsed.GetValue(trend), output, error);
         });
         return command;

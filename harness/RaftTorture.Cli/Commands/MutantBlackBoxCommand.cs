@@ -5,6 +5,7 @@ using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Simulations;
+using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Mutants;
 using RaftTorture.Replica;
@@ -141,7 +142,7 @@ internal sealed class MutantBlackBoxCommand
         using var template = new StreamReader(typeof(MutantBlackBoxCommand).Assembly.GetManifestResourceStream("mutant-node.yaml")!);
         var program = JsonSerializer.Serialize(NodeBinary.ProgramOf(node)).TrimEnd(']');
         var path = Path.Combine(Directory.CreateDirectory(directory).FullName, "mutant-node.yaml");
-        File.WriteAllText(path, template.ReadToEnd().Replace("[PROGRAM", program, StringComparison.Ordinal));
+        OutputFile.MutantTarget.Write(path, template.ReadToEnd().Replace("[PROGRAM", program, StringComparison.Ordinal));
         return path;
     }
 

@@ -72,13 +72,18 @@ public static class ReplayCommand
     private static int Save(string title, string? page, TextWriter output, params IReadOnlyList<(string Name, ReplayData Data)> recordings)
     {
         var path = Path.GetFullPath(page ?? "replay.html");
-        File.WriteAllText(path, ReplayPage.Render(title, recordings));
+        OutputFile.Page.Demand(path);
+        OutputFile.Page.Write(path, ReplayPage.Render(title, recordings));
         output.WriteLine(path);
         return ExitCode.Valid;
     }
 
     private static int Replay(RecordedRun recorded, string? path, string? page, TextWriter output, TextWriter error)
     {
+        if (page is not null)
+            OutputFile.Page.Demand(page);
+        if (path is not null)
+            OutputFile.SimulatedTrace.Demand(path);
         using var file = path is null ? null : new FileStream(path, FileMode.Create);
         var trace = file is null && page is null ? null : new RunTrace();
         var run = SimulatedRun.Of(recorded.Plan, recorded.Hooks, trace);

@@ -38,7 +38,7 @@ public static class ReportCommand
 
     private static int WritePage(CampaignDirectory campaign, TextWriter output)
     {
-        AtomicFile.Write(campaign.In(CampaignPage.FileName), campaign.RenderPage());
+        new OutputFolder(campaign.Path).Write(CampaignPage.FileName, campaign.RenderPage());
         output.WriteLine(campaign.In(CampaignPage.FileName));
         return ExitCode.Valid;
     }

@@ -3,6 +3,7 @@ using System.CommandLine;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Progress;
+using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
@@ -91,6 +92,8 @@ public static class RunCommand
                 run = count == 1
                     ? run with { CreateDirectory = () => RunDirectory.At(path) }
                     : throw new PlanException("--out is the directory of one run: use --store with --test-count");
+                RunDirectory.DemandNoRun(path);
+                ArtifactWriter.DemandRoom(path, plan, withReport: !parsed.GetValue(noReport));
             }
 
             var console = Terminal.Open(parsed.InvocationConfiguration.Output);

@@ -51,7 +51,7 @@ public static class ShrinkCommand
             }
 
             var recorded = run.Read(parsed);
-            return Shrink(recorded, parsed.GetValue(target) ?? $"shrunk-{recorded.FileName}.yaml", output, error);
+            return Shrink(recorded, parsed.GetValue(target) ?? DefaultPathOf(recorded), output, error);
         });
         return command;
     }
@@ -71,6 +71,10 @@ public static class ShrinkCommand
             throw new PlanException("`rules` and `fuzz` runs cannot be shrunk: their report has the shortest timeline of each finding");
         if (failed.Plan.Operation is { } operation)
             throw new PlanException($"the {operation} test is a fixed script, so it cannot be shrunk: its report has the whole timeline");
+        if (path is null)
+            new OutputFolder(folder).DemandOurs([ArtifactWriter.ShrunkPlan]);
+        else
+            OutputFile.Plan.Demand(path);
         var trials = new ShrinkTrials(failed, folder, OwnProgram.Command(), JobPool.For(failed.Plan.World, jobs, error.WriteLine));
         var shrinker = new RunShrinker(failed, trials, error.WriteLine);
         output.WriteLine(VisibleText.Of(failed.Verdict.Summary));
@@ -86,7 +90,7 @@ public static class ShrinkCommand
 
         var isInRun = path is null;
         path ??= Path.Combine(folder, ArtifactWriter.ShrunkPlan);
-        AtomicFile.Write(path, shrunk.Yaml);
+        OutputFile.Plan.Write(path, shrunk.Yaml);
         if (isInRun)
             ArtifactWriter.AddShrunkPlan(RunDirectory.Open(folder), failed, shrunk.Yaml, notice => Failure.Say(notice, error));
         var rate = shrunk.Rate.Runs == 0 ? "its rate was not measured" : $"{shrunk.Rate} new runs failed in the same way";
@@ -95,6 +99,16 @@ public static class ShrinkCommand
         string[] arguments = [.. failed.ProgramFlags, "--plan", path];
         output.WriteLine($"\nrepeat: {OwnProgram.Name} run {string.Join(' ', arguments.Select(RepeatCommand.Quoted))}");
         return ExitCode.Invalid;
+    }
+
+    /// <summary>People edit a shrunk plan and shrink it again, and the result then has the name of their plan.</summary>
+    private static string DefaultPathOf(RecordedRun recorded)
+    {
+        var path = $"shrunk-{recorded.FileName}.yaml";
+        OutputFile.Plan.Demand(path);
+        return File.Exists(path) && RecordedRunYaml.Parse(YamlFile.Read(path), path).Hash is null
+            ? throw new PlanException($"{path} was edited, so it is not replaced: name the file to write with --out")
+            : path;
     }
 
     private static int Shrink(RecordedRun recorded, string path, TextWriter output, TextWriter error)
@@ -111,6 +125,7 @@ public static class ShrinkCommand
             return difference is null ? ExitCode.Of(failing.Validity) : ExitCode.Unknown;
         }
 
+        OutputFile.Plan.Demand(path);
         output.WriteLine($"{finding.Signature} at {finding.AtMs} ms, with {RunSize.Of(failing)}");
         using var interrupt = new Interrupt("Stopping, with the smallest run so far. Press Ctrl-C again to quit at once.");
         var (progress, told) = (new Throttle(output, TimeSpan.FromSeconds(2)), RunSize.Of(failing));
@@ -120,7 +135,7 @@ public static class ShrinkCommand
                 progress.Tell(() => $"  {told = size}");
         });
         output.WriteLine($"{(interrupt.Token.IsCancellationRequested ? "interrupted, smallest run so far" : "smallest run")}: {RunSize.Of(smallest)}");
-        File.WriteAllText(path, RecordedRunYaml.Write(smallest, recorded.Mutant));
+        OutputFile.Plan.Write(path, RecordedRunYaml.Write(smallest, recorded.Mutant));
         output.WriteLine();
         foreach (var line in RunNarrative.Of(smallest))
             output.WriteLine(line);

@@ -2,6 +2,8 @@ using System.CommandLine;
 using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Simulations;
 using RaftTorture.Cli.Simulations.Plans;
+using RaftTorture.Engine.Artifacts;
+using RaftTorture.Engine.Campaigns;
 using RaftTorture.Mutants;
 using RaftTorture.Simulation.Runs;
 
@@ -74,7 +76,7 @@ public static class SimCommand
         foreach (var (number, run) in result.Examples)
         {
             var path = $"{(run.Finding is null ? "unknown" : "found")}-{new RecordedRun(run.Plan, mutant, run.Hash).FileName}.yaml";
-            File.WriteAllText(path, RecordedRunYaml.Write(run, mutant));
+            CampaignOutput.Try(() => OutputFile.Plan.Write(path, RecordedRunYaml.Write(run, mutant)), output.WriteLine);
             output.WriteLine($"run {number}: {Describe(run)}");
             output.WriteLine($"  repeat: {OwnProgram.Name} replay {path}");
             if (run.Finding is not null)

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using RaftTorture.Engine.Campaigns;
 using RaftTorture.Reporting.Exports;
+using RaftTorture.Reporting.Findings;
 using RaftTorture.Reporting.Messages;
 using RaftTorture.Reporting.Page;
 using RaftTorture.Reporting.Replay;
@@ -18,8 +20,22 @@ public static class ArtifactWriter
     /// <summary>The result of shrinking, in the run's directory.</summary>
     public const string ShrunkPlan = "shrunk.yaml";
 
+    private const string Report = "report.html";
     private const UnixFileMode ForAll = UnixFileMode.UserRead | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
     private const UnixFileMode Executable = ForAll | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+
+    /// <summary>Refuses a directory that the user has chosen for a new run, if one of its files has a name that the run needs.</summary>
+    /// <exception cref="PlanException">A name is taken.</exception>
+    public static void DemandRoom(string directory, Plan plan, bool withReport)
+    {
+        var folder = new OutputFolder(directory);
+        folder.DemandAbsent([
+            .. RunDirectory.EvidenceNames, .. RunExports.Names, .. withReport ? [Report] : (string[])[],
+            .. plan.Traits().IsStepped ? ["trials", StandaloneFindings.FileName] : (string[])[],
+        ]);
+        folder.DemandOurs(["plan.yaml"]); // The parent of a child run has written it already.
+        folder.DemandFolders([FindingMarkdown.Folder]);
+    }
 
     /// <param name="withReport">
     /// Whether to write <c>report.html</c>, with a replay if the nodes have written traces, and what they logged around a violation.
@@ -29,11 +45,11 @@ public static class ArtifactWriter
     public static void Write(RunDirectory directory, RunRecord record, bool withReport, bool withScript, Action<string> warn)
     {
         if (withReport)
-            directory.TryWrite(directory.Report, [Render(directory, record)]);
+            TryWrite(directory, Report, [Render(directory, record)]);
         foreach (var (name, text) in RunExports.Of(record))
         {
             var (path, isScript) = (Path.Combine(directory.Path, name), name == RunExports.Script);
-            if ((withScript || !isScript) && directory.TryWrite(path, text) && isScript && !OperatingSystem.IsWindows())
+            if ((withScript || !isScript) && TryWrite(directory, name, text) && isScript && !OperatingSystem.IsWindows())
                 File.SetUnixFileMode(path, Executable);
         }
 
@@ -45,8 +61,8 @@ public static class ArtifactWriter
     /// <inheritdoc cref="Write"/>
     public static void AddShrunkPlan(RunDirectory directory, RunRecord record, string yaml, Action<string> warn)
     {
-        if (directory.TryWrite(Path.Combine(directory.Path, ShrunkPlan), [yaml]) && File.Exists(directory.Report))
-            directory.TryWrite(directory.Report, [Render(directory, record)]);
+        if (TryWrite(directory, ShrunkPlan, [yaml]) && File.Exists(directory.Report))
+            TryWrite(directory, Report, [Render(directory, record)]);
         foreach (var problem in directory.Unwritten.Distinct())
             warn(problem);
     }
@@ -72,6 +88,9 @@ public static class ArtifactWriter
         directory.WriteMoves(record.Moves);
         return record;
     }
+
+    private static bool TryWrite(RunDirectory directory, string name, IEnumerable<string> text) =>
+        directory.Try(Path.Combine(directory.Path, name), () => new OutputFolder(directory.Path).Write(name, text));
 
     /// <summary>A campaign keeps its runs in <c>runs/case-N/TIME</c>.</summary>
     private static bool IsInCampaign(RunDirectory directory) => File.Exists(Path.Combine(directory.Path, "../../../campaign.json"));

@@ -28,7 +28,7 @@ public static class FindingFiles
         }
 
         var folder = Path.Combine(directory.Path, FindingMarkdown.Folder);
-        return Directory.Exists(folder) ? folder : null;
+        return record.Verdict.Validity == Validity.Invalid && Directory.Exists(folder) ? folder : null;
     }
 
     /// <param name="directory">The directory of the report, to which those of the tests are relative.</param>
@@ -39,23 +39,16 @@ public static class FindingFiles
         string directory, string system, IEnumerable<(Occurrence Seen, string Command)> findings, Action<string> warn,
         RunRecord? record = null)
     {
-        var folder = Path.Combine(directory, FindingMarkdown.Folder);
-        try
-        {
-            // A resumed validation may have found the trigger of a finding, which changes its id.
-            foreach (var outdated in Directory.Exists(folder) ? Directory.GetFiles(folder, "*.md") : [])
-                File.Delete(outdated);
-            foreach (var (seen, command) in findings.DistinctBy(each => each.Seen.Id))
-            {
-                var text = FindingMarkdown.Render(seen, system, command, Load(Path.Combine(directory, seen.Directory), seen, record));
-                Directory.CreateDirectory(folder);
-                AtomicFile.Write(Path.Combine(directory, FindingMarkdown.PathOf(seen.Id)), text);
-            }
-        }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-        {
-            warn(refused.Message);
-        }
+        var (folder, distinct) = (new OutputFolder(directory), findings.DistinctBy(each => each.Seen.Id).ToList());
+
+        // A resumed validation may have found the trigger of a finding, which changes its id.
+        var current = distinct.Select(each => FindingMarkdown.PathOf(each.Seen.Id));
+        CampaignOutput.Try(() => folder.DeleteOthers(FindingMarkdown.Folder, current), warn);
+        foreach (var (seen, command) in distinct)
+            CampaignOutput.Try(() => folder.Write(FindingMarkdown.PathOf(seen.Id), Render(seen, command)), warn);
+
+        string Render(Occurrence seen, string command) =>
+            FindingMarkdown.Render(seen, system, command, Load(Path.Combine(directory, seen.Directory), seen, record));
     }
 
     private static FailedTest? Load(string path, Occurrence seen, RunRecord? known)

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using RaftTorture.Campaigns;
+using RaftTorture.Engine.Artifacts;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
@@ -29,6 +30,9 @@ public sealed class CampaignDirectory
     /// <summary>Whether the campaign is complete. A complete campaign is not resumed.</summary>
     public bool IsFinished => File.Exists(In("results.json"));
 
+    /// <summary>When the campaign began. Earlier releases did not record that, but wrote the identity only then.</summary>
+    public DateTimeOffset Began => Identity.Began ?? File.GetLastWriteTimeUtc(In(IdentityFile));
+
     /// <summary>The trend file of the campaigns beside this one.</summary>
     public string DefaultTrend => System.IO.Path.GetFullPath(In($"../{TrendFile.DefaultName}"));
 
@@ -47,29 +51,38 @@ public sealed class CampaignDirectory
         var begun = (Directory.Exists(folder) ? Directory.EnumerateDirectories(folder) : [])
             .Where(path => System.IO.Path.GetFileName(path) != Latest && !identity.Plan.IsRetest)
             .OrderDescending(StringComparer.Ordinal)
-            .Select(Load)
+            .Select(TryLoad)
             .FirstOrDefault(each => each is not null && (each.Identity with { Fingerprint = null }).DifferenceFrom(identity) is null);
         var change = begun is { IsFinished: false } ? begun.Identity.DifferenceFrom(identity) : null;
         if (change is not null)
             notice?.Invoke($"{begun!.Path} is not resumed: {change}");
         var directory = begun is { IsFinished: false } && change is null
-            ? begun
+            ? At(begun.Path, identity)
             : At(System.IO.Path.Combine(folder, now.UtcDateTime.ToString(TimeFormat) + Part(identity.Shard)), identity);
         RunDirectory.Link(System.IO.Path.Combine(folder, Latest), directory.Path);
         return directory;
     }
 
     /// <summary>Opens the campaign in the given directory, or creates it there.</summary>
-    /// <exception cref="PlanException">The directory holds another campaign.</exception>
+    /// <exception cref="PlanException">The directory holds another campaign, or another file with a name that this one needs.</exception>
     public static CampaignDirectory At(string path, CampaignIdentity identity)
     {
-        if (Load(path) is { } begun)
+        var folder = new OutputFolder(path);
+        folder.DemandFolders(["runs"]);
+        CampaignOutput.DemandRoom(path, identity.Plan);
+        if (TryLoad(path) is { } begun)
         {
-            return begun.Identity.DifferenceFrom(identity) is { } difference
-                ? throw new PlanException($"{path} holds another campaign ({difference}): choose another directory")
+            if (begun.Identity.DifferenceFrom(identity) is { } difference)
+                throw new PlanException($"{path} holds another campaign ({difference}): choose another directory");
+
+            // Its verdict may be about another program.
+            return begun is { IsFinished: true, Identity.Fingerprint: null } && identity.Fingerprint is not null
+                ? throw new PlanException(
+                    $"{path} holds a finished campaign that did not record which program it tested: choose another directory")
                 : begun;
         }
 
+        folder.DemandAbsent([IdentityFile, LockFile, CasesFile, RerunsFile, StoriesFile, "calibration.json", .. CampaignFiles.Names]);
         Directory.CreateDirectory(path);
         var directory = new CampaignDirectory(System.IO.Path.GetFullPath(path), identity);
         AtomicFile.Write(directory.In(IdentityFile), identity.Json);
@@ -122,6 +135,19 @@ public sealed class CampaignDirectory
     /// <summary>Keeps shards that start in the same millisecond in separate directories.</summary>
     private static string Part(Shard shard) => shard == Shard.Whole ? "" : $"-{shard.Index}-of-{shard.Count}";
 
+    /// <returns>Null also if a file of another program has the name of the identity.</returns>
+    private static CampaignDirectory? TryLoad(string path)
+    {
+        try
+        {
+            return Load(path);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
     private static CampaignDirectory? Load(string path)
     {
         var file = System.IO.Path.Combine(path, IdentityFile);
@@ -137,17 +163,21 @@ public sealed class CampaignDirectory
 /// <param name="Shard">The shard that this directory holds.</param>
 public sealed record CampaignIdentity(CampaignPlan Plan, string Program, Shard Shard)
 {
-    /// <summary>Of a validation: a hash of the system's program and description; null if it is not known.</summary>
+    /// <summary>A hash of the programs, images and target files of the systems; null if it is not known.</summary>
     /// <remarks>The hash of a second version is appended. A validation that an earlier release began lacks it, and still resumes.</remarks>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Fingerprint { get; init; }
+
+    /// <summary>When the campaign began; null if it is not known. It does not count as a difference.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? Began { get; init; }
 
     internal string Json => JsonSerializer.Serialize(this, RunJson.Document);
 
     /// <summary>Describes the difference; null if there is none. Lists of a plan are compared by content.</summary>
     /// <param name="other">What its plan does not name is taken from this one, so that a campaign resumes as it began.</param>
     public string? DifferenceFrom(CampaignIdentity other) =>
-        (this with { Program = "", Shard = other.Shard, Fingerprint = other.Fingerprint }).Json
+        (this with { Program = "", Shard = other.Shard, Fingerprint = other.Fingerprint, Began = other.Began }).Json
         != (other with { Program = "", Plan = other.Plan with { Defaults = Plan } }).Json ? "the plan differs"
         : Shard != other.Shard ? $"it is shard {Shard}"
         : Fingerprint is not null && other.Fingerprint?.StartsWith(Fingerprint, StringComparison.Ordinal) is not true

@@ -6,6 +6,7 @@ using RaftTorture.Checking.Histories;
 using RaftTorture.Engine.Artifacts;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Exports;
+using RaftTorture.Reporting.Findings;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
 
@@ -14,6 +15,16 @@ namespace RaftTorture.Engine.Campaigns;
 /// <summary>Writes the files of a campaign and its line of the trend, for the commands and for unit tests alike.</summary>
 public static class CampaignOutput
 {
+    /// <summary>Refuses a directory in which something of the user's is in the way of <see cref="Save"/>.</summary>
+    /// <exception cref="PlanException">A name is taken.</exception>
+    public static void DemandRoom(string directory, CampaignPlan plan)
+    {
+        var folder = new OutputFolder(directory);
+        folder.DemandOurs(CampaignFiles.Names);
+        folder.DemandFolders(
+            plan.Methods is null ? [CampaignFiles.Stories] : [CampaignFiles.Stories, FindingMarkdown.Folder, ReproducerFiles.InValidation]);
+    }
+
     /// <param name="directory">It is created if necessary.</param>
     /// <param name="trend">A file with a line for each campaign; null for none.</param>
     /// <param name="warn">Receives problems with the files, which do not affect the verdict.</param>
@@ -29,9 +40,14 @@ public static class CampaignOutput
             : outcome.IsComplete;
         var campaigns = trend is not null && hasTested ? TrendFile.Add(trend, point, warn, replaces: id) : [];
         var files = CampaignFiles.Of(outcome, campaigns, test => TryLoad(Path.Combine(directory, test))).ToList();
-        Try(() => Directory.CreateDirectory(Path.Combine(directory, CampaignFiles.Stories)));
+        var folder = new OutputFolder(directory);
+        Try(() => Directory.CreateDirectory(Path.Combine(directory, CampaignFiles.Stories)), warn);
         foreach (var finding in outcome is ValidationSummary ? point.Replays : [])
-            Try(() => ReproducerFiles.Save(Path.Combine(directory, ReproducerFiles.InValidation), finding, overwrites: true));
+        {
+            var name = $"{ReproducerFiles.InValidation}/{ReproducerFiles.NameOf(finding)}";
+            Try(() => folder.Write(name, ReproducerYaml.Write(finding)), warn);
+        }
+
         if (outcome is ValidationSummary)
         {
             var findings = outcome.Findings.Select(finding => (finding.Example with { Id = finding.Id }, FindingText.CommandOf(finding)));
@@ -39,19 +55,20 @@ public static class CampaignOutput
         }
 
         foreach (var (name, text) in files)
-            Try(() => AtomicFile.Write(Path.Combine(directory, name), text));
+            Try(() => folder.Write(name, text), warn);
         return (FindingLife.Of(campaigns), files.Find(file => file.Name == RunExports.Summary).Text);
+    }
 
-        void Try(Action write)
+    /// <summary>Writes a file that the verdict does not depend on, so a failure is only a warning.</summary>
+    public static void Try(Action write, Action<string> warn)
+    {
+        try
         {
-            try
-            {
-                write();
-            }
-            catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-            {
-                warn(refused.Message);
-            }
+            write();
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            warn(refused.Message);
         }
     }
 

@@ -47,10 +47,10 @@ public static class ReproducerFiles
 
     /// <summary>Writes the file of a finding.</summary>
     /// <returns>Its path; null if a file of that name exists, and was kept.</returns>
-    public static string? Save(string folder, KnownFinding finding, bool overwrites = false)
+    public static string? Save(string folder, KnownFinding finding)
     {
         var path = Path.Combine(folder, NameOf(finding));
-        if (!overwrites && Path.Exists(path))
+        if (Path.Exists(path))
             return null;
         Directory.CreateDirectory(folder);
         AtomicFile.Write(path, ReproducerYaml.Write(finding));

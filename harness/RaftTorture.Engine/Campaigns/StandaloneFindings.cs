@@ -10,7 +10,7 @@ namespace RaftTorture.Engine.Campaigns;
 /// <summary>Records the findings of a standalone <c>rules</c> or <c>fuzz</c> for <c>retest</c>, since those have no trend file.</summary>
 public static class StandaloneFindings
 {
-    private const string FileName = "replays.jsonl";
+    internal const string FileName = "replays.jsonl";
 
     /// <summary>Writes each finding as Markdown, and how to replay it, into the directory of a sweep that has ended.</summary>
     public static void Save(Sweep sweep, TestRunResult result, Action<string> warn)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using RaftTorture.Campaigns;
+using RaftTorture.Engine.Artifacts;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Running.Files;
 
@@ -62,9 +63,12 @@ public static class TrendFile
     {
         try
         {
+            if (!TrendPath.IsTrend(path))
+                throw new IOException(OutputFile.WhyKept(path));
             if (replaces is not null && JsonLines.Read<TrendPoint>(path, notice: null) is var old && old.Any(IsReplaced))
                 AtomicFile.Write(
-                    path, old.Where(each => !IsReplaced(each)).Select(each => $"{JsonSerializer.Serialize(each, RunJson.Line)}\n"));
+                    OutputFile.Resolve(path).FullName,
+                    old.Where(each => !IsReplaced(each)).Select(each => $"{JsonSerializer.Serialize(each, RunJson.Line)}\n"));
             if (Path.GetDirectoryName(Path.GetFullPath(path)) is { } folder)
                 Directory.CreateDirectory(folder);
             using (var lines = JsonLines.Continue<TrendPoint>(path))
@@ -75,8 +79,8 @@ public static class TrendFile
 
             TrendPoint[] campaigns = [.. JsonLines.Read<TrendPoint>(path, notice: null)];
             var trend = UpTo(campaign, campaigns);
-            AtomicFile.Write(Path.ChangeExtension(path, ".svg"), TrendChart.Render(campaigns));
-            AtomicFile.Write(Path.ChangeExtension(path, ".badge.svg"), FindingLife.Badge(FindingLife.Of(trend)));
+            OutputFile.Chart.Write(TrendPath.ChartOf(path), TrendChart.Render(campaigns));
+            OutputFile.Chart.Write(TrendPath.BadgeOf(path), FindingLife.Badge(FindingLife.Of(trend)));
             return trend;
         }
         catch (Exception damage) when (damage is IOException or UnauthorizedAccessException or JsonException)

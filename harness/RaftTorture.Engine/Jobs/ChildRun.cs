@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using RaftTorture.Engine.Artifacts;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
@@ -45,7 +46,7 @@ public sealed partial record ChildRun(string Errors, double Seconds)
     public static async Task<ChildRun> RunAsync(string[] command, Plan? plan, RunDirectory directory, CancellationToken interrupt)
     {
         if (plan is not null)
-            directory.WritePlan(plan);
+            new OutputFolder(directory.Path).Write(Path.GetFileName(directory.Plan), PlanYaml.Write(plan));
         string[] where = ["--out", directory.Path, .. plan is null ? [] : (string[])["--plan", directory.Plan]];
         var dashes = command.TakeWhile(word => word != "--").Count();
         var run = await RunAsync([.. command[..dashes], .. where, .. command[dashes..]], interrupt);

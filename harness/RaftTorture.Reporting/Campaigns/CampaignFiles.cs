@@ -15,6 +15,10 @@ public static class CampaignFiles
     /// <summary>The folder for the plan files of shrunk runs.</summary>
     public const string Stories = "stories";
 
+    /// <summary>All names that <see cref="Of"/> may return, except for those in <see cref="Stories"/>.</summary>
+    public static IReadOnlyList<string> Names =>
+        [CampaignPage.FileName, "junit.xml", "results.sarif", FindingLife.FileName, RunExports.Summary, Results];
+
     /// <summary>Returns each file's name and text. <c>results.json</c> comes last, because it marks the campaign as finished.</summary>
     /// <param name="trend">The campaigns of its trend file, up to this one; empty if it has none.</param>
     /// <param name="loadTest">See <see cref="CampaignPage.Render"/>.</param>

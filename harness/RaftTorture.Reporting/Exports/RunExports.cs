@@ -17,6 +17,9 @@ public static class RunExports
 
     public const string Script = "repro.sh";
 
+    /// <summary>All names that <see cref="Of"/> may return.</summary>
+    public static IReadOnlyList<string> Names => ["history.edn", "elle.edn", "results.edn", "junit.xml", "results.sarif", Summary, Script];
+
     /// <returns>Names, and texts in pieces, because a history may be long.</returns>
     public static IEnumerable<(string Name, IEnumerable<string> Text)> Of(RunRecord record)
     {

@@ -7,9 +7,11 @@ public static class AtomicFile
 
     /// <param name="path">The file.</param>
     /// <param name="text">The content in pieces, because it may be long.</param>
-    public static void Write(string path, IEnumerable<string> text)
+    /// <param name="beforeRename">Receives the path of the complete temporary file. If it throws, nothing is replaced.</param>
+    public static void Write(string path, IEnumerable<string> text, Action<string>? beforeRename = null)
     {
-        var draft = path + ".draft";
+        // The name is random, because the user may have a file such as summary.md.draft.
+        var draft = Path.Combine(Path.GetDirectoryName(path) ?? "", $"{Guid.NewGuid():n}.draft");
         try
         {
             using (var file = new StreamWriter(draft))
@@ -18,6 +20,7 @@ public static class AtomicFile
                     file.Write(piece);
             }
 
+            beforeRename?.Invoke(draft);
             File.Move(draft, path, overwrite: true);
         }
         catch

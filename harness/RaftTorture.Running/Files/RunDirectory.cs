@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Checkers.Logs;
 using RaftTorture.Checking.Histories;
@@ -15,7 +16,7 @@ namespace RaftTorture.Running.Files;
 /// The files of a run, in <c>store/&lt;name&gt;/&lt;UTC time&gt;/</c>. Symbolic links as in Jepsen point to it: <c>store/latest</c>,
 /// <c>store/current</c> and <c>store/&lt;name&gt;/latest</c>.
 /// </summary>
-public sealed class RunDirectory
+public sealed partial class RunDirectory
 {
     private const string TimeFormat = "yyyyMMdd'T'HHmmss.fff'Z'";
 
@@ -65,6 +66,13 @@ public sealed class RunDirectory
         ? [.. Directory.EnumerateFiles(In("nodes"), TraceName, SearchOption.AllDirectories).Order(StringComparer.Ordinal)]
         : [];
 
+    /// <summary>The files and folders that a run creates without asking whose they are, except for its plan.</summary>
+    internal static IEnumerable<string> EvidenceNames =>
+    [
+        "history.jsonl", "faults.jsonl", "leaders.jsonl", "claims.jsonl", "status.jsonl", "absent.jsonl", "moves.jsonl", "committed.jsonl",
+        "resources.jsonl", "node-checks.json", "results.json", "admin-token", "nodes", "shared", "services",
+    ];
+
     /// <summary>Creates a directory for a run that starts now, and points the links to it.</summary>
     /// <param name="store">The root of the store; created if it is missing.</param>
     /// <exception cref="IOException">A run with this name and time exists already, or the store cannot be written.</exception>
@@ -97,11 +105,17 @@ public sealed class RunDirectory
     /// <exception cref="PlanException">It holds a run already.</exception>
     public static RunDirectory At(string path)
     {
+        DemandNoRun(path);
         var directory = new RunDirectory(System.IO.Path.GetFullPath(path));
-        if (File.Exists(directory.Log))
-            throw new PlanException($"{path} already holds a run: choose another directory");
         Directory.CreateDirectory(directory.Path);
         return directory;
+    }
+
+    /// <exception cref="PlanException">The directory holds a run.</exception>
+    public static void DemandNoRun(string path)
+    {
+        if (new RunDirectory(path).Log is var log && System.IO.Path.Exists(log))
+            throw new PlanException($"{path} already holds a run, because {log} exists: choose another directory");
     }
 
     /// <summary>Creates a directory outside of any store. The caller deletes it.</summary>
@@ -304,12 +318,14 @@ public sealed class RunDirectory
         }
     }
 
-    /// <summary>Symbolic links are optional: on Windows they need a privilege, and a run works without them.</summary>
+    /// <summary>Points a link to a run or a campaign, unless something that is not our link has its name.</summary>
+    /// <remarks>Symbolic links are optional: on Windows they need a privilege, and a run works without them.</remarks>
     internal static void Link(string link, string target)
     {
         try
         {
-            if (new FileInfo(link).LinkTarget is not null)
+            // Jepsen names its directories and links as we do.
+            if (new FileInfo(link).LinkTarget is { } old && OwnLinkTarget().IsMatch(old) && !File.Exists($"{link}/jepsen.log"))
                 File.Delete(link);
             Directory.CreateSymbolicLink(link, System.IO.Path.GetRelativePath(System.IO.Path.GetDirectoryName(link)!, target));
         }
@@ -318,6 +334,9 @@ public sealed class RunDirectory
             return;
         }
     }
+
+    [GeneratedRegex(@"^([^/\\]+[/\\])?\d{8}T\d{6}\.\d{3}Z(-\d+-of-\d+)?$")]
+    private static partial Regex OwnLinkTarget();
 }
 
 /// <summary>A line of <c>absent.jsonl</c>.</summary>
