@@ -13,6 +13,9 @@ inputs:
   arguments:
     description: "With `system`, further flags of `validate`. Otherwise any command, such as `campaign plan.yaml`; `run` if empty."
     default: ""
+  baseline:
+    description: With `system`, an older version, image tag or path. The step then fails only on bugs that this build does not have.
+    default: ""
   shard:
     description: With `system`, the part of the validation that this job runs, such as 2/4; or `merge` for the job that joins the parts.
     default: ""
@@ -92,6 +95,7 @@ runs:
       env:
         SYSTEM: ${{ inputs.system }}
         BUDGET: ${{ inputs.budget }}
+        BASELINE: ${{ inputs.baseline }}
         SHARD: ${{ inputs.shard }}
         TREND: ${{ steps.trend.outputs.path }}
         ARGUMENTS: ${{ inputs.arguments }}

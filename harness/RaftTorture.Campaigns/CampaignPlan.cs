@@ -70,6 +70,16 @@ public sealed record CampaignPlan
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyDictionary<string, IReadOnlyDictionary<string, int>>? ClassAges { get => field ?? Defaults?.ClassAges; init; }
 
+    /// <summary>The older build with which a validation compares its failures; null for none.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal Baseline? Baseline { get => Defaults?.Baseline is { } known && known.IsSameBuildAs(field) ? known : field; init; }
+
+    /// <summary>The commit of the system that a validation tests; null if it is not known.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? Commit { get => Defaults is { Methods: not null } begun ? begun.Commit : field; init; }
+
     /// <summary>Between how many shards a validation is divided; null for one, and in plans of earlier versions.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

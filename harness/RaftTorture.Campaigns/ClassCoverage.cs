@@ -56,6 +56,10 @@ internal sealed class FaultClasses(
     public ClassCoverage Of(string activity) => _items.GetValueOrDefault(activity) is { Classes: null, Coverage: { } counts } ? counts
         : ClassCoverage.Count(StatesOf(activity).Select(each => each.State));
 
+    /// <summary>The coverage of one activity for each kind of fault.</summary>
+    public IEnumerable<(string Fault, ClassCoverage Classes)> ByFault(string activity) => StatesOf(activity)
+        .GroupBy(each => CoverageClass.FaultOf(each.Key), each => each.State).Select(same => (same.Key, ClassCoverage.Count(same)));
+
     /// <summary>Returns the <see cref="CampaignPlan.ClassAges"/> of the next validation; null if no class is known.</summary>
     public Dictionary<string, IReadOnlyDictionary<string, int>>? Next()
     {

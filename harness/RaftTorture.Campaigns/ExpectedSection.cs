@@ -16,7 +16,7 @@ internal static class ExpectedSection
         ];
 
     /// <summary>Returns the section that accepts all findings under their current ids, and the tests that they block.</summary>
-    /// <returns>Null if the target file accepts them already, or if there is no target file.</returns>
+    /// <returns>Null if the target file accepts them already, if there is no target file, or if a baseline does that.</returns>
     public static Expectations? Propose(ValidationSummary validation)
     {
         var (verdict, plan) = (validation.Verdict, validation.Plan);
@@ -26,7 +26,8 @@ internal static class ExpectedSection
             .Select(each => KeyValuePair.Create(each.Name, each.Findings.SequenceEqual([each.Name])
                 ? "it fails, and no test without its decisive action has confirmed the cause"
                 : $"blocked by {string.Join(", ", each.Findings)}")).ToList();
-        return (!verdict.HasUnexpected && gaps is []) || plan.IsRetest || !plan.Methods!.Contains(Method.Check) ? null
+        var isNeeded = verdict.HasUnexpected || gaps is not [];
+        return !isNeeded || plan is { IsRetest: true } or { Baseline: not null } || !plan.Methods!.Contains(Method.Check) ? null
             : new(new OrderedDictionary<string, string>([.. findings, .. unseen]),
                 new OrderedDictionary<string, string>([.. verdict.Expected.Gaps, .. gaps]));
     }

@@ -12,6 +12,15 @@ public sealed record Finding(string Id, IReadOnlyList<(CampaignCase Case, Occurr
     /// <summary>The reason for which the target file expects the finding; null if it does not.</summary>
     public string? Expected { get; init; }
 
+    /// <summary>Whether the baseline has it too; null unless the validation has a baseline.</summary>
+    public BaselineResult? Baseline { get; init; }
+
+    /// <summary>Whether it leaves the verdict as it is, because it is expected or an open bug of the baseline.</summary>
+    public bool IsAccepted => Expected is not null || Baseline is { Status: BaselineStatus.Open };
+
+    /// <summary>Whether it makes the verdict invalid. With a baseline only a regression does.</summary>
+    public bool IsBlamed => Expected is null && Baseline is null or { Status: BaselineStatus.Regression };
+
     /// <summary>The id of the finding under which the report lists this one; null if this one is the first of its entry.</summary>
     public string? GroupedUnder { get; init; }
 

@@ -64,6 +64,11 @@ public sealed record KnownFinding(string World, string System, string Signature,
     [JsonIgnore]
     public string SystemName => SystemCount.NameOf(World, System, isControl: false);
 
+    /// <summary>The rule, the activity or the method that hit it; null unless a validation found it.</summary>
+    [JsonIgnore]
+    public string? Test => Method is not (Campaigns.Method.Rules or Campaigns.Method.Fuzz) ? Method?.Word()
+        : Flags.Chunk(2).LastOrDefault(pair => pair[0] is "--rule" or "--episode")?[^1].Split(':', ' ')[0];
+
     /// <summary>Whether <c>fuzz</c> hit it, but no replay did. Passing replays then say nothing about a fix.</summary>
     [JsonIgnore]
     public bool NeverReproduced => this is { Method: Campaigns.Method.Fuzz, Rate: { Runs: > 0, Failed: 0 } };
@@ -103,27 +108,39 @@ public sealed record KnownFinding(string World, string System, string Signature,
         var before = plan.Known?.FirstOrDefault(each => (each.SystemName, each.Signature) == (bug.SystemName, bug.Id));
         var seen = first.Method is null ? null : bug.Example; // Only a validation records how to replay an occurrence.
         var had = outcome.Cases.FirstOrDefault(each => each.Case.Number == first.Number).Result?.Conditions?.Had;
-        return new(first.World, first.System, bug.Id, first.Seed)
+        var replay = Create(first, seen, bug.Id, plan);
+        return replay with
         {
             Rate = before is not null && outcome.ReplaysOf(before) is { Failed: > 0 } replays
                 ? new(replays.Failed + (before.Rate?.Failed ?? 0), replays.Runs + (before.Rate?.Runs ?? 0))
                 : shrunk?.Rate ?? seen?.Rate ?? bug.RerunRate ?? before?.Rate ?? ShareOfRuns(bug, outcome),
-            Title = seen?.Title,
             Trigger = bug.Trigger,
 
             // A shrunk plan has lost the faults that it does not need, and its run is unknown unless all the others take effect.
             Needs = shrunk is null ? had : had?.Intersect([RunConditions.Shutdown]).ToList(),
-            TimeLimitSeconds = first.Method != Campaigns.Method.Run ? null
-                : first.Known?.TimeLimitSeconds ?? Validation.TimeLimitSeconds(plan, Campaigns.Method.Run),
-            Workload = first.Workload,
-            Nemesis = first.Nemesis,
-            Nodes = first.NodesIn(plan),
-            Plan = shrunk?.Plan ?? seen?.ReplayPlan ?? first.Known?.Plan,
-            Flags = seen?.ReplayFlags ?? shrunk?.Flags ?? first.Known?.Flags ?? [],
-            Steps = seen?.ReplaySteps,
-            Method = seen?.ReplayPlan is null ? first.Method : Campaigns.Method.Run,
+            Plan = shrunk?.Plan ?? replay.Plan,
+            Flags = seen?.ReplayFlags ?? shrunk?.Flags ?? replay.Flags,
         };
     }
+
+    /// <summary>Records how to run a case again.</summary>
+    /// <param name="seen">Its failure, if a validation has recorded how to replay that; otherwise null.</param>
+    public static KnownFinding Create(CampaignCase each, Occurrence? seen, string id, CampaignPlan plan) =>
+        new(each.World, each.System, id, each.Seed)
+        {
+            Rate = seen?.Rate,
+            Title = seen?.Title,
+            Trigger = seen?.Trigger,
+            TimeLimitSeconds = each.Method != Campaigns.Method.Run ? null
+                : each.Known?.TimeLimitSeconds ?? Validation.TimeLimitSeconds(plan, Campaigns.Method.Run),
+            Workload = each.Workload,
+            Nemesis = each.Nemesis,
+            Nodes = each.NodesIn(plan),
+            Plan = seen?.ReplayPlan ?? each.Known?.Plan,
+            Flags = seen?.ReplayFlags ?? each.Known?.Flags ?? [],
+            Steps = seen?.ReplaySteps,
+            Method = seen?.ReplayPlan is null ? each.Method : Campaigns.Method.Run,
+        };
 
     /// <summary>Whether one test replays both findings.</summary>
     internal bool SharesReplayWith(KnownFinding other) =>

@@ -31,6 +31,10 @@ public sealed record MethodResult
     [JsonPropertyName("sightings")]
     public IReadOnlyList<Occurrence> Occurrences { get; init; } = [];
 
+    /// <summary>For each id, what its replays on the baseline have shown, unless its ledger entries say that; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, BaselineResult>? Baseline { get; init; }
+
     /// <summary>The result for each known finding that the case has replayed in lockstep; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ReplayResult>? Replays { get; init; }

@@ -66,6 +66,21 @@ public sealed record Occurrence(string Where, LikelyCause Cause, IReadOnlyList<s
     /// <summary>Whether its run has another failure, and shrinking keeps only that one.</summary>
     public bool IsSecondary { get; init; }
 
+    /// <summary>The ids that every test of <c>fuzz</c> with this id has also failed with; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Alongside { get; init; }
+
+    /// <summary>
+    /// <see cref="Repeat"/> for a clone on another machine: without this machine's paths, and with sudo if it needs root. It is null in
+    /// journals of earlier versions.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? PortableRepeat { get; init; }
+
+    /// <summary>Whether its test ran as root, and has a power cut or another fault that may need that.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool NeedsRoot { get; init; }
+
     /// <summary>The flags that select the rule or the episodes when the failure is replayed.</summary>
     public IReadOnlyList<string> ReplayFlags { get; init; } = [];
 

@@ -15,7 +15,7 @@ internal static class ReportEntries
         var entries = new List<List<Finding>>();
         foreach (var finding in findings.OrderBy(RankAsTitle).ThenBy(each => (each.Case.Method == Method.Run, each.Case.Number)))
         {
-            var alike = entries.FindAll(entry => entry[0].Expected is null == finding.Expected is null);
+            var alike = entries.FindAll(entry => RankOfStatus(entry[0]) == RankOfStatus(finding));
             var entry = Find(HaveOneCause) ?? Find(HaveOneSymptom) ?? Find(MayBeSymptomOf)
                 ?? alike.Find(entry => ShareTest(finding, entry[0]));
             if (entry is null)
@@ -29,6 +29,9 @@ internal static class ReportEntries
         return entries.OrderBy(RankToFix);
     }
 
+    /// <summary>What decides the verdict comes first, and never shares an entry with what does not.</summary>
+    private static int RankOfStatus(Finding finding) => finding.IsBlamed ? 0 : !finding.IsAccepted ? 1 : finding.Expected is null ? 2 : 3;
+
     /// <summary>A broken rule names its cause best. It comes before the rules that follow from it.</summary>
     private static (int, int, Harm) RankAsTitle(Finding finding) =>
         (RuleOf(finding) is not null ? 0 : finding.Example.IsExplained ? 1 : 2, OriginsOf(RuleOf(finding)).Count(), finding.Harm);
@@ -36,8 +39,8 @@ internal static class ReportEntries
     /// <summary>
     /// Ranks a failure that needs no fault first, because it blocks all tests. The most severe and the easiest to trigger follow.
     /// </summary>
-    private static (bool, bool, bool, Harm, int) RankToFix(List<Finding> entry) => (
-        entry[0].Expected is not null, !entry[0].Example.IsExplained,
+    private static (int, bool, bool, Harm, int) RankToFix(List<Finding> entry) => (
+        RankOfStatus(entry[0]), !entry[0].Example.IsExplained,
         entry[0].Trigger is not { IsTested: true, Classes: TriggerClass.None },
         entry.Min(finding => finding.Harm), entry[0].Trigger?.Classes.Count() ?? 0);
 

@@ -38,6 +38,16 @@ internal sealed class ValidationLedger
     /// <summary>The entries of all main methods, for questions about the checks that they share.</summary>
     public Ledger Combined { get; }
 
+    /// <summary>The rules, activities and operation tests that have passed, and the other methods that have passed a test.</summary>
+    public IEnumerable<string> PassedTests => (
+        from method in _ledgers
+        from entry in method.Value.Entries
+        where entry.Outcome is TrialOutcome.Passed { CountsForSubject: true } && method.Value.IsDecided(entry.Subject)
+        select entry.Subject == Ledger.WholeMethod ? method.Key.Word() : entry.Subject).Distinct();
+
+    /// <summary>The failures of all methods.</summary>
+    public IEnumerable<TrialOutcome.Failed> Failures => _ledgers.Values.SelectMany(ledger => ledger.Failures);
+
     public IEnumerable<TrialOutcome.Warned> Warnings => Combined.Warnings.Concat(this[Method.Operations].Warnings);
 
     public Ledger this[Method method] => _ledgers[method];
@@ -56,7 +66,10 @@ internal sealed class ValidationLedger
     private static IEnumerable<LedgerEntry> EntriesOf(CampaignCase each, CaseResult result, bool isLastAttempt)
     {
         var details = result.Details ?? new();
-        var entries = details.Ledger ?? EntriesFromFields(each, result, details);
+        var entries = (details.Ledger ?? EntriesFromFields(each, result, details)).Select(entry =>
+            entry.Outcome is TrialOutcome.Failed failed && details.Baseline?.GetValueOrDefault(failed.Id) is { } compared
+                ? entry with { Outcome = failed with { Baseline = compared } }
+                : entry);
 
         // A process that crashed may have hit a bug, so it is inconclusive. A run whose cluster did not start has hit none.
         return isLastAttempt && result.IsHarnessFailure && (each.Method != Method.Run || result.Directory is null)

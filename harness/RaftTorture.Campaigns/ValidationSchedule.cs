@@ -106,7 +106,7 @@ public sealed class ValidationSchedule : ICaseSchedule
 
     /// <summary>Whether a finding is new, and only paced runs have hit it.</summary>
     public static bool NeedsShrinking(Finding finding) =>
-        finding is { Case: { Method: Method.Run, Known: null }, Expected: null, Shrunk: null, Example.IsSecondary: false }
+        finding is { Case: { Method: Method.Run, Known: null }, IsBlamed: true, Shrunk: null, Example.IsSecondary: false }
         && finding.GroupedUnder is null;
 
     public CampaignCase? TakeNext(IReadOnlyCollection<CampaignCase> running, int limit)
@@ -149,6 +149,10 @@ public sealed class ValidationSchedule : ICaseSchedule
         var details = result.Details ?? new();
         var isOneTest = each.Method is Method.Run or Method.Operations || each.Known is not null;
         var isInconclusive = new Ledger(details.Ledger ?? []).Inconclusive.Any();
+
+        // A search that has worked for a while did not fail because of its setup, and one mishap must not cost the rest of the night.
+        if (IsSearch(each) && result.Seconds > LongOverheadSeconds)
+            _retried.Remove(each.Number);
         var isRetried = (result.IsHarnessFailure || (isInconclusive && isOneTest)) && !details.IsInterrupted && _retried.Add(each.Number);
         if (isRetried && result.IsHarnessFailure)
             _open.Insert(0, each);
@@ -194,7 +198,7 @@ public sealed class ValidationSchedule : ICaseSchedule
     {
         var seconds = Math.Min(ShrinkShare * BudgetSeconds, Validation.MaxShrinkTime.TotalSeconds);
         var isWanted = !_plan.IsRetest && SoFar.Findings.Any(NeedsShrinking) && !Coverage.Rules.Any(ValidationCoverage.IsLate)
-            && !SoFar.Findings.Any(each => each is { Expected: null, Example.IsExplained: true });
+            && !SoFar.Findings.Any(each => each is { IsBlamed: true, Example.IsExplained: true });
         return isWanted && seconds >= MinShrinkSeconds ? (int)seconds : 0;
     }
 

@@ -19,7 +19,8 @@ public sealed record ValidationSummary : CampaignSummary
             Operations = [.. Cases.Where(each => each.Case.Operation is not null).Select(e => ToItem(e.Case.Operation!, e.Result))],
         };
         Verdict = new(plan, shard, Ledger, Coverage, Ids);
-        var findings = FindingGroups.ById(Ledger, journal.Stories).Select(each => each with { Expected = Verdict.WhyExpected(each.Id) });
+        var findings = FindingGroups.ById(Ledger, journal.Stories)
+            .Select(each => each with { Expected = Verdict.WhyExpected(each.Id), Baseline = Verdict.Baseline?.Of(each.Id) });
         Entries = [.. ReportEntries.Group(findings)];
         Findings = [.. Entries.SelectMany(entry => entry)];
     }
@@ -97,8 +98,11 @@ public sealed record ValidationSummary : CampaignSummary
 
     private string SummarizeMethods()
     {
-        var expected = Entries.Count(entry => entry[0].Expected is not null);
-        var findings = (Entries.Count > expected ? Count(Entries.Count - expected, "finding") : "no finding")
+        var (expected, blamed) = (Entries.Count(entry => entry[0].Expected is not null), Entries.Count(entry => entry[0].IsBlamed));
+        var (openBugs, undecided) = (Entries.Count(e => e[0].IsAccepted) - expected, Entries.Count(e => !e[0].IsAccepted) - blamed);
+        var noun = Plan.Baseline is null ? "finding" : "regression";
+        var findings = (blamed > 0 ? Count(blamed, noun) : $"no {noun}")
+            + (undecided > 0 ? $", {Count(undecided, "undecided failure")}" : "") + (openBugs > 0 ? $", {Count(openBugs, "open bug")}" : "")
             + (expected > 0 ? $" besides {expected} expected" : "")
             + (Coverage.InconclusiveTests.Count(each => each.IsOpen) is > 0 and var open ? $", {Count(open, "test")} inconclusive" : "");
         var faults = Coverage.Classes.All > 0 ? $"{Coverage.Classes}"

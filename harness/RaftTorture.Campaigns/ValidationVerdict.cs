@@ -13,6 +13,8 @@ internal sealed class ValidationVerdict(CampaignPlan plan, Shard shard, Validati
     /// <summary>The methods that can leave the verdict unknown.</summary>
     private static readonly Method[] GapMethods = [Method.Check, .. ValidationLedger.MainMethods, Method.Operations, Method.Points];
 
+    private bool? _hasUnexpected;
+
     /// <summary>The methods, rules, activities and checks that a target file can list under <c>gaps</c>.</summary>
     public static IEnumerable<string> GapNames =>
     [
@@ -22,8 +24,16 @@ internal sealed class ValidationVerdict(CampaignPlan plan, Shard shard, Validati
 
     public Expectations Expected => plan.Expected ?? Expectations.None;
 
-    /// <summary>Whether a test has failed with an id that the target file does not list. The verdict is invalid then.</summary>
-    public bool HasUnexpected => Enum.GetValues<Method>().SelectMany(method => ledger[method].Failures).Any(e => WhyExpected(e.Id) is null);
+    /// <summary>Null unless the validation has a baseline.</summary>
+    public BaselineVerdict? Baseline { get; } = plan.Baseline is { } baseline ? new(baseline, ledger) : null;
+
+    /// <summary>
+    /// Whether a test has failed with an id that the target file does not list. The verdict is invalid then, but with a baseline only if the
+    /// failure is a regression.
+    /// </summary>
+    public bool HasUnexpected => _hasUnexpected ??= Unexpected.Any(failure => Baseline?.Of(failure).Status is null or BaselineStatus.Regression);
+
+    private IEnumerable<TrialOutcome.Failed> Unexpected => ledger.Failures.Where(failure => WhyExpected(failure.Id) is null);
 
     /// <summary>Whether a finding has ended the validation, as the user had asked.</summary>
     public bool HasStopped => plan.RunFlags.Contains(Validation.StopFlag) && HasUnexpected;
@@ -51,16 +61,16 @@ internal sealed class ValidationVerdict(CampaignPlan plan, Shard shard, Validati
     /// <summary>Gives a reason for each method that is undecided. A test that lacks a prerequisite does not count.</summary>
     public IEnumerable<string> Undecided()
     {
-        var reasons = GapMethods.Where(method => !IsExpectedGap(method) && !IsDecided(method, IsExcused)).Select(WhyUndecided);
+        var reasons = GapMethods.Where(method => !IsExpectedGap(method) && !IsDecided(method, IsExcused)).Select(WhyUndecided)
+            .Concat(UndecidedFailures());
         var hasTested = ValidationLedger.MainMethods.Append(Method.Operations).Any(method => ledger[method].HasDecidedSubject);
         return hasTested ? reasons : reasons.DefaultIfEmpty("nothing was tested");
     }
 
     /// <summary>Returns the reason that the target file gives for an id, or for its former id; null if it lists neither.</summary>
-    /// <remarks>A crash with the same message at the same place is the same bug, so its entry covers the operation tests too.</remarks>
-    public string? WhyExpected(string id) =>
-        Expected.Findings.GetValueOrDefault(id) ?? Expected.Findings.FirstOrDefault(entry => ids.NewIdOf(entry.Key) == id).Value
-        ?? (OperationTest.WithoutPrefix(id) is var crash && crash != id && LoggedError.IsSpecificId(crash) ? WhyExpected(crash) : null);
+    /// <remarks>An id that occurred only in the very tests of an expected finding is another symptom of that.</remarks>
+    public string? WhyExpected(string id) => Expected.Findings.Count == 0 ? null
+        : WhyListed(id) ?? (ExpectedCompanionOf(id) is { } other ? $"it failed only in the tests of {other}" : null);
 
     /// <summary>Whether the target file accepts an undecided method. The gap <c>run</c> covers all real-time tests.</summary>
     public bool IsExpectedGap(Method method) =>
@@ -84,10 +94,43 @@ internal sealed class ValidationVerdict(CampaignPlan plan, Shard shard, Validati
 
     private static bool Covers(string gap, string subject) => subject == gap || subject.Split('/')[0] == gap;
 
-    private IEnumerable<string> UnexpectedGaps(Method method) => ledger[method].OpenSubjects().Where(subject => !IsExpectedGap(subject));
+    /// <summary>A crash with the same message at the same place is the same bug, so its entry covers the operation tests too.</summary>
+    private string? WhyListed(string id) =>
+        Expected.Findings.GetValueOrDefault(id) ?? Expected.Findings.FirstOrDefault(entry => ids.NewIdOf(entry.Key) == id).Value
+        ?? (OperationTest.WithoutPrefix(id) is var crash && crash != id && LoggedError.IsSpecificId(crash) ? WhyListed(crash) : null);
 
-    /// <summary>Whether a gap is expected, or is a check that another method has completed.</summary>
-    private bool IsExcused(string gap) => IsExpectedGap(gap) || ledger.Combined.HasCompleted(gap);
+    /// <summary>Returns an expected id, if each test that failed with this id also failed with an expected one; otherwise null.</summary>
+    /// <remarks>A real-time test has dozens of faults, and <c>target check</c> many steps, so only lockstep tests count.</remarks>
+    private string? ExpectedCompanionOf(string id)
+    {
+        var companions = ledger.Occurrences.Where(each => each.Seen.Id == id).Select(each => (each.Case.Method switch
+        {
+            Method.Fuzz => each.Seen.Alongside ?? [],
+            Method.Rules => ledger.Occurrences.Where(other => other.Seen.Directory == each.Seen.Directory).Select(other => other.Seen.Id),
+            _ => [],
+        }).FirstOrDefault(other => WhyListed(other) is not null)).ToList();
+        return companions.Contains(null) ? null : companions.FirstOrDefault();
+    }
+
+    private IEnumerable<string> UndecidedFailures() =>
+        from failure in Baseline is null ? [] : Unexpected
+        let result = Baseline!.Of(failure)
+        where result.Status is BaselineStatus.Undecided or BaselineStatus.NotReproduced
+        group result.Basis by failure.Id into same
+        select $"{same.Key} may be a regression: {same.First()}";
+
+    private IEnumerable<string> UnexpectedGaps(Method method) =>
+        ledger[method].OpenSubjects().Where(subject => !IsExpectedGap(subject) && !IsBlockedByOpenBug(subject));
+
+    /// <summary>Whether a gap is expected, is blocked by an open bug, or is a check that another method has completed.</summary>
+    private bool IsExcused(string gap) => IsExpectedGap(gap) || IsBlockedByOpenBug(gap) || ledger.Combined.HasCompleted(gap);
+
+    /// <summary>Whether a rule or an activity is undecided only because a bug of the baseline has ended its tests.</summary>
+    private bool IsBlockedByOpenBug(string subject) => Baseline is not null && subject != Ledger.WholeMethod
+        && !ledger.Combined.InconclusiveOf(subject).Any() && HasOpenBug(ledger.Combined.Entries.Where(entry => entry.Subject == subject));
+
+    private bool HasOpenBug(IEnumerable<LedgerEntry> entries) =>
+        entries.Any(entry => entry.Outcome is TrialOutcome.Failed failure && Baseline?.Of(failure).Status == BaselineStatus.Open);
 
     /// <summary>Whether a method would be valid if all its findings were expected.</summary>
     private bool IsDecided(Method method, Func<string, bool> isExcused) => method is Method.Operations or Method.Points
@@ -101,7 +144,8 @@ internal sealed class ValidationVerdict(CampaignPlan plan, Shard shard, Validati
         var hasEveryMethod = shard == Shard.Whole || plan.Shards is not null;
         var isPlanned = coverage.Results[method].Any() || (hasEveryMethod && plan.Methods!.Contains(method));
         var hasLockstep = ledger[Method.Rules].HasDecidedSubject || ledger[Method.Fuzz].HasDecidedSubject;
-        return method != Method.Check && isPlanned && !(ledger[method].AllLackPrerequisites && (hasLockstep || method == Method.Run));
+        return method != Method.Check && isPlanned && !HasOpenBug(ledger[method].Entries)
+            && !(ledger[method].AllLackPrerequisites && (hasLockstep || method == Method.Run));
     }
 
     /// <summary>Explains why the ledger of a method is neither valid nor invalid.</summary>
@@ -123,7 +167,7 @@ internal sealed class ValidationVerdict(CampaignPlan plan, Shard shard, Validati
         if (tests.AbandonedChecks.FirstOrDefault(each => !IsExcused(each.AbandonedCheck!)) is { } abandoned)
             return $"{Ledger.Describe(abandoned)}. To accept that, list '{abandoned.AbandonedCheck}' under 'expected.gaps'";
         if (coverage.Results[method].ToList() is not [var result, ..] results)
-            return $"{name} did not run, because the time was up";
+            return $"{name} finished no test, because the time was up";
         return result.Details is { IsLeftOut: true }
             ? $"{name} could not run: {result.Sentence}. To accept that, list '{name}' under 'expected.gaps'"
             : $"{name} passed no test in {Count(results.Count, "attempt")}: {result.Sentence}";

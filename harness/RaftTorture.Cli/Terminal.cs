@@ -1,3 +1,4 @@
+using System.Text;
 using Spectre.Console;
 
 namespace RaftTorture.Cli;
@@ -5,7 +6,8 @@ namespace RaftTorture.Cli;
 /// <summary>Colours and live updates on a terminal; plain text in files and pipes.</summary>
 public static class Terminal
 {
-    private const int PlainWidth = 120;
+    /// <summary>No line is broken in a file or a pipe, because <c>grep</c> would miss an id or a message on two lines.</summary>
+    private const int PlainWidth = 100_000;
 
     /// <summary>Longer lines of prose are hard to read.</summary>
     private const int MaxHelpWidth = 100;
@@ -18,7 +20,7 @@ public static class Terminal
             Ansi = isTerminal ? AnsiSupport.Detect : AnsiSupport.No,
             ColorSystem = isTerminal ? ColorSystemSupport.Detect : ColorSystemSupport.NoColors,
             Interactive = isTerminal ? InteractionSupport.Detect : InteractionSupport.No,
-            Out = new AnsiConsoleOutput(output),
+            Out = new AnsiConsoleOutput(isTerminal ? output : new TrimmingWriter(output)),
         });
         if (!isTerminal)
             console.Profile.Width = PlainWidth;
@@ -30,4 +32,29 @@ public static class Terminal
 
     public static bool IsTerminal(TextWriter output) =>
         (ReferenceEquals(output, Console.Out) && !Console.IsOutputRedirected) || (ReferenceEquals(output, Console.Error) && !Console.IsErrorRedirected);
+
+    /// <summary>Drops the spaces at the end of each line, with which tables pad their last column.</summary>
+    private sealed class TrimmingWriter(TextWriter output) : TextWriter
+    {
+        private int _spaces;
+
+        public override Encoding Encoding => output.Encoding;
+
+        public override void Write(char value) => Write(value.ToString());
+
+        public override void Write(string? value)
+        {
+            var text = new StringBuilder();
+            foreach (var letter in value ?? "")
+            {
+                if (letter != ' ')
+                    text.Append(' ', letter is '\n' or '\r' ? 0 : _spaces).Append(letter);
+                _spaces = letter == ' ' ? _spaces + 1 : 0;
+            }
+
+            output.Write(text.ToString());
+        }
+
+        public override void Flush() => output.Flush();
+    }
 }

@@ -193,5 +193,9 @@ public abstract record TrialOutcome
     {
         /// <summary>True for a broken rule, and for a run in which all checks came to a result. Other failures cut a trial short.</summary>
         public bool DecidesSubject { get; init; }
+
+        /// <summary>Null unless it was compared with a baseline.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public BaselineResult? Baseline { get; init; }
     }
 }

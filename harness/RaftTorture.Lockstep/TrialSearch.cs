@@ -41,6 +41,9 @@ internal sealed record SweepTrial(
 {
     /// <summary>Adds to the plan the tests that the trial was given while it ran.</summary>
     public Func<Plan, Plan> CompletePlan { get; init; } = plan => plan;
+
+    /// <summary>Whether it runs the older build with which a validation compares its failures.</summary>
+    public bool IsOnBaseline { get; init; }
 }
 
 /// <param name="WhyStopped">Why the sweep has cut the trial short; null if it has not.</param>

@@ -37,11 +37,11 @@ public sealed class GitHubActionTests
     [Test]
     public void A_system_is_validated_with_its_trend_and_further_flags()
     {
-        Run(Release, "step download", "mkdir kept", "SYSTEM='my raft.yaml' BUDGET=5 TREND=kept ARGUMENTS='--rate 50' step run");
+        Run(Release, "step download", "mkdir kept", "SYSTEM='my raft.yaml' BUDGET=5 TREND=kept BASELINE=1.3 ARGUMENTS='--rate 50' step run");
 
         Assert.That(
             File.ReadAllText(Path.Combine(_runner.FullName, "store/arguments")),
-            Is.EqualTo("<validate><my raft.yaml><--budget><5><--trend><kept/trend.jsonl><--rate><50>"));
+            Is.EqualTo("<validate><my raft.yaml><--budget><5><--trend><store/trend/kept/trend.jsonl><--baseline=1.3><--rate><50>"));
     }
 
     [Test]
@@ -103,8 +103,9 @@ public sealed class GitHubActionTests
         Assert.That(ValuesOf("name", outputs), Is.EqualTo(new[] { $"{ValuesOf("shards", outputs)[^1]}-2-of-2" }));
     }
 
-    [TestCase("2/4", "deferred", "<validate><a><--budget><5><--trend><t/trend.jsonl><--shard><2/4><--defer-verdict><--out><store/run-7/shard-2>")]
-    [TestCase("merge", "valid", "<merge><store/run-7/shard-1><--out><store/run-7/merged><--trend><t/trend.jsonl>")]
+    [TestCase("2/4", "deferred", "<validate><a><--budget><5><--trend><store/trend/t/trend.jsonl><--shard><2/4><--defer-verdict>"
+        + "<--out><store/run-7/shard-2>")]
+    [TestCase("merge", "valid", "<merge><store/run-7/shard-1><--out><store/run-7/merged><--trend><store/trend/t/trend.jsonl>")]
     public void A_shard_leaves_the_verdict_to_the_merge_of_this_runs_shards(string shard, string verdict, string arguments)
     {
         var (_, outputs) = Run(
@@ -134,9 +135,9 @@ public sealed class GitHubActionTests
         File.WriteAllText(Path.Combine(_runner.FullName, "step.sh"), $"export STEP=$$\n{command.Split("run: ")[1]}\n");
         File.WriteAllText(Path.Combine(_runner.FullName, "tool"), $"""
             #!/bin/bash
-            trap 'echo signal >> kept/trend.jsonl' INT TERM
-            mkdir store; kill -{signal} "$STEP"
-            for _ in $(seq 600); do [ -e kept/trend.jsonl ] || sleep 0.05; done
+            trap 'echo signal >> store/trend/kept/trend.jsonl' INT TERM
+            kill -{signal} "$STEP"
+            for _ in $(seq 600); do [ -e store/trend/kept/trend.jsonl ] || sleep 0.05; done
             kill -TERM "$STEP"; sleep 0.3; exit 2
             """);
 
@@ -146,6 +147,7 @@ public sealed class GitHubActionTests
 
         Assert.That((exitCode, outputs), Is.EqualTo((2, "verdict=unknown\n")));
         Assert.That(File.ReadAllText(Path.Combine(_runner.FullName, "store/trend/trend.jsonl")), Is.EqualTo("signal\n"));
+        Assert.That(File.ReadAllText(Path.Combine(_runner.FullName, "kept/trend.jsonl")), Is.EqualTo("signal\n"));
     }
 
     [Test]

@@ -111,7 +111,7 @@ public class ValidationAdviceTests : ValidationFixture
         using var text = new StringWriter();
         var console = AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(text), ColorSystem = ColorSystemSupport.NoColors });
         (console.Profile.Width, console.Profile.Capabilities.Ansi) = (200, false);
-        ValidationTerminal.Write(console, outcome, [], "files");
+        ValidationTerminal.Write(console, new(outcome, []), "files");
         return text.ToString();
     }
 

@@ -104,6 +104,19 @@ public class ValidationTests : ValidationFixture
         Assert.That(outcome.Validity, Is.EqualTo(expected));
     }
 
+    [TestCase(5, 2)]
+    [TestCase(120, 4)]
+    public async Task A_search_continues_after_every_harness_failure_that_follows_real_work(int seconds, int attempts)
+    {
+        var failures = 3;
+
+        await PlayAsync(each => each.Method == Method.Fuzz && failures-- > 0
+            ? new(each.Number, Validity.Unknown) { IsHarnessFailure = true, Sentence = "its process failed", Seconds = seconds }
+            : null);
+
+        Assert.That(Played.Count(each => each.Method == Method.Fuzz), Is.EqualTo(attempts));
+    }
+
     [Test]
     public async Task Nodes_that_start_only_in_a_run_make_the_verdict_unknown()
     {

@@ -54,7 +54,7 @@ public class ValidationVerdictTests : ValidationFixture
             {
                 if (each.Number != target.Number || Played.Count(other => other.Number == each.Number) > 1)
                     return Passing(each, known);
-                var result = Passing(each, failure is null ? known : [.. known, failure])!;
+                var result = Passing(each, failure is null ? known : [.. known, failure with { Directory = "added" }])!;
                 LedgerEntry[] added = failure is null ? [new(SubjectOf(each), new Inconclusive("no answer")) { Trial = "added" }] : [];
                 return result with
                 {

@@ -111,19 +111,14 @@ internal sealed class CampaignOptions
             ? $"campaign {plan.Name}{seeds}{resumed}, files in {directory.Path}"
             : plan.IsRetest ? VisibleText.Of($"Retesting {English.Count(plan.Known!.Count, "known finding")} of {plan.Systems[0]}")
             : VisibleText.Of($"validating {plan.Systems[0]} for {plan.BudgetMinutes} min{seeds}{(before > 0 ? ", resumed" : "")}"));
+        var retestFlags = CampaignResultWriter.RetestFlags(parsed, Store, Trend);
         using var interrupt = new Interrupt(
             $"Stopping.{(plan.IsRetest ? "" : " Run the same command again to resume.")} Press Ctrl-C again to quit at once.");
         var running = directory.IsFinished ? Task.FromResult(true) : runCasesAsync(directory, interrupt.Token);
         await Task.WhenAny(running, Task.Delay(Timeout.Infinite, interrupt.Token));
         if (await Task.WhenAny(running, Task.Delay(MaxStopDelay)) != running)
-            CampaignOutput.Save(Summarize(isComplete: false), directory.Path, trend, Warn);
+            CampaignOutput.Save(Summarize(isComplete: false), directory.Path, trend, Warn, retestFlags);
         var isComplete = await running;
-        string[] retestFlags =
-        [
-            .. from option in new Option[] { Store, Trend }
-               from token in parsed.GetResult(option)?.Tokens ?? []
-               select $"{option.Name}={token.Value}",
-        ];
         var exitCode = CampaignResultWriter.Write(Summarize(isComplete), directory.Path, trend, output, error, retestFlags);
         return !parsed.GetValue(DefersVerdict) || !isComplete ? exitCode : directory.IsFinished ? ExitCode.Valid : ExitCode.InternalError;
 

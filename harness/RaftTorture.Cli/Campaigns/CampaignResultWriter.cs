@@ -1,3 +1,4 @@
+using System.CommandLine;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Progress;
@@ -21,20 +22,27 @@ internal static class CampaignResultWriter
         CampaignSummary outcome, string directory, string? trend, TextWriter output, TextWriter error,
         IReadOnlyList<string>? retestFlags = null)
     {
-        var (lives, summary) = CampaignOutput.Save(outcome, directory, trend, line => Failure.Say(line, error));
-        retestFlags = trend is null ? null : retestFlags;
+        var (campaigns, summary) = CampaignOutput.Save(outcome, directory, trend, line => Failure.Say(line, error), retestFlags);
         if (outcome is ValidationSummary validation)
-            ValidationTerminal.Write(Terminal.Open(output), validation, lives, RunConclusion.Shown(directory), retestFlags);
+            ValidationTerminal.Write(Terminal.Open(output), new(validation, campaigns, retestFlags), RunConclusion.Shown(directory));
         else
-            Print(outcome, lives, directory, output);
+            Print(outcome, FindingLife.Of(campaigns), directory, output);
         if (summary is not null)
         {
             CampaignOutput.Try(() => CiJobOutput.Summarize(summary), line => Failure.Say(line, error));
-            CiJobOutput.Annotate(CampaignTrials.Of(outcome), output);
+            CiJobOutput.Annotate(CampaignTrials.Of(outcome, campaigns), output);
         }
 
         return ExitCode.Of(outcome.Validity);
     }
+
+    /// <summary>Repeats flags that name a store or a trend. A path below the working directory is relative, so that it fits a clone.</summary>
+    public static string[] RetestFlags(ParseResult parsed, params Option[] options) =>
+    [
+        .. from option in options
+           from token in parsed.GetResult(option)?.Tokens ?? []
+           select $"{option.Name}={RunConclusion.Shown(Path.GetFullPath(token.Value))}",
+    ];
 
     /// <summary>
     /// Prints the result, in one line if the campaign is valid. Its files have the details, such as the bugs found in control mutants.

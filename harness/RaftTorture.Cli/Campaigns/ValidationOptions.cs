@@ -55,8 +55,9 @@ internal sealed class ValidationOptions
     }
 
     /// <summary>Reads the target file, and makes the plan of its validation.</summary>
+    /// <param name="baseline">The version with which failures are compared; null for none.</param>
     /// <exception cref="PlanException">The target file or a flag is wrong.</exception>
-    public PreparedValidation Prepare(ParseResult parsed, double minutes, params string[] moreFlags)
+    public PreparedValidation Prepare(ParseResult parsed, double minutes, string? baseline = null, params string[] moreFlags)
     {
         var system = parsed.GetRequiredValue(System);
         string[] flags =
@@ -64,15 +65,10 @@ internal sealed class ValidationOptions
             .. _passedOn.SelectMany(option => (parsed.GetResult(option)?.Tokens ?? []).Select(token => $"{option.Name}={token.Value}")),
             .. moreFlags,
         ];
-        var written = RunCommand.Parse([.. CampaignDefaults.FlagsOf(system), .. flags]);
-        var run = ResolvedPlan.Resolve(written, PlanOrigin.CommandLine);
-        PlanValidation.Demand(run.Plan);
-        if (run.World is { IsStepped: true } or { HasRemoteHosts: true } or { SpeaksMaelstrom: true })
-            throw new PlanException(
-                $"--world {run.World.Name} is not supported by {parsed.CommandResult.Command.Name}: choose netns, docker or local");
-        var subject = new ValidationSubject(
-            written, run.System, each => ResolvedPlan.Resolve(each, PlanOrigin.CommandLine, run.System).Plan);
-        return new(run, subject, subject.CreateCampaign(system, minutes) with { RunFlags = [.. flags] });
+        var (olderRun, older) = baseline is null ? default : Resolve(WithBaseline(system, baseline), flags, parsed, baseline: null);
+        var (run, subject) = Resolve(system, flags, parsed, older);
+        var plan = subject.CreateCampaign(system, minutes) with { RunFlags = [.. flags], Commit = SourceCommit.Of(system) };
+        return new(run, subject, plan with { Baseline = older is null ? null : new(baseline!, older.Fingerprint([])) }) { Baseline = olderRun };
     }
 
     /// <returns>One of <see cref="ExitCode"/>.</returns>
@@ -84,6 +80,10 @@ internal sealed class ValidationOptions
         var machineWarnings = subject.WhyNoLockstep is null ? LockstepWorld.MachineWarnings : [];
         foreach (var warning in machineWarnings.Concat(run.Notes).Concat(run.System?.Warnings ?? []))
             Failure.Say(warning, parsed.InvocationConfiguration.Error);
+
+        // A night must not find out only at its first failure that the baseline is missing.
+        if (validation.Baseline is { World.HasContainers: false } older && older.System?.Installation(older.Plan) is { } installation)
+            await installation.VerifyAsync(CancellationToken.None);
         var saved = plan.IsRetest ? [] : ReproducerFiles.Read(ReproducerFiles.FolderOf(plan.Systems[0]), plan);
         using var images = run.World.HasContainers ? await ImageWatch.OpenAsync(run.Plan, run.System, CancellationToken.None) : null;
         return await Campaign.RunAsync(
@@ -96,6 +96,32 @@ internal sealed class ValidationOptions
             await using var _ = lost.Register(() => Failure.Say(images!.Watchdog.WhyLost!, parsed.InvocationConfiguration.Error));
             return await RunCasesAsync(parsed, subject, directory, end.Token);
         }
+    }
+
+    private static (ResolvedPlan Run, ValidationSubject Subject) Resolve(
+        string system, string[] flags, ParseResult parsed, ValidationSubject? baseline)
+    {
+        var written = RunCommand.Parse([.. CampaignDefaults.FlagsOf(system), .. flags]);
+        var run = ResolvedPlan.Resolve(written, PlanOrigin.CommandLine);
+        PlanValidation.Demand(run.Plan);
+        if (run.World is { IsStepped: true } or { HasRemoteHosts: true } or { SpeaksMaelstrom: true })
+            throw new PlanException(
+                $"--world {run.World.Name} is not supported by {parsed.CommandResult.Command.Name}: choose netns, docker or local");
+        return (run, new(written, run.System, each => ResolvedPlan.Resolve(each, PlanOrigin.CommandLine, run.System).Plan)
+        {
+            Baseline = baseline,
+        });
+    }
+
+    /// <summary>Returns the system with the baseline in place of its version, or of the newer of its two versions.</summary>
+    private static string WithBaseline(string system, string version)
+    {
+        if (version is "" || version.Contains(','))
+            throw new PlanException($"--baseline must be one version, image tag or path, not '{version}'");
+        if (SystemName.IsPath(version) && !Path.Exists(version))
+            throw new PlanException($"the baseline '{version}' does not exist: build it first, or correct --baseline");
+        var name = SystemName.Parse(system);
+        return $"{name with { Versions = [.. name.Versions.SkipLast(1), version] }}";
     }
 
     /// <summary>Runs a method in a child process. If that fails, its log gets the whole error, because a bug report needs it.</summary>
@@ -135,4 +161,8 @@ internal sealed class ValidationOptions
 }
 
 /// <param name="Run">The plan of its real-time runs, and the system.</param>
-internal sealed record PreparedValidation(ResolvedPlan Run, ValidationSubject Subject, CampaignPlan Plan);
+internal sealed record PreparedValidation(ResolvedPlan Run, ValidationSubject Subject, CampaignPlan Plan)
+{
+    /// <summary>The same for the baseline; null for none.</summary>
+    public ResolvedPlan? Baseline { get; init; }
+}

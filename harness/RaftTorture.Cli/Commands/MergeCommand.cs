@@ -36,7 +36,8 @@ public static class MergeCommand
             CampaignOutput.DemandRoom(directory, outcome.Plan);
             if (parsed.GetValue(trend) is { } trendFile)
                 TrendPath.Demand(trendFile);
-            return CampaignResultWriter.Write(outcome, directory, parsed.GetValue(trend), output, error);
+            var retestFlags = CampaignResultWriter.RetestFlags(parsed, trend);
+            return CampaignResultWriter.Write(outcome, directory, parsed.GetValue(trend), output, error, retestFlags);
         });
         return command;
     }

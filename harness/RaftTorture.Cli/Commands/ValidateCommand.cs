@@ -29,6 +29,13 @@ public sealed class ValidateCommand
         Description = "The first seed. Default: continue after the last validation's seeds, and retest its findings.",
     };
 
+    private readonly Option<string?> _baseline = new("--baseline")
+    {
+        HelpName = "VERSION",
+        Description = "Fail only on regressions: replay each failing test on this older build, and accept the bugs that it has too. "
+            + "VERSION is what may follow @ in SYSTEM: a version, an image tag or a path.",
+    };
+
     private readonly Option<bool> _stops = new(Validation.StopFlag) { Description = "Stop at the first finding." };
     private readonly ValidationOptions _options = new();
 
@@ -46,7 +53,7 @@ public sealed class ValidateCommand
             flags._options.System,
             new Example("raft-torture validate my-raft.yaml", "Tests your own system for ten minutes."),
             new Example("raft-torture validate etcd --budget 240", "Tests etcd for four hours. As root, it also simulates power cuts."),
-            { "Options", flags._budget, flags._stops, flags._seed, common.Jobs, common.Store },
+            { "Options", flags._budget, flags._baseline, flags._stops, flags._seed, common.Jobs, common.Store },
         };
         flags._options.AddFlagsOfRun(command);
         command.Add("Results and sharding", common.Out, common.Trend, common.Part, common.DefersVerdict);
@@ -78,7 +85,8 @@ public sealed class ValidateCommand
 
     private Task<int> RunAsync(ParseResult parsed)
     {
-        var validation = _options.Prepare(parsed, parsed.GetValue(_budget), parsed.GetValue(_stops) ? [Validation.StopFlag] : []);
+        var validation = _options.Prepare(
+            parsed, parsed.GetValue(_budget), parsed.GetValue(_baseline), parsed.GetValue(_stops) ? [Validation.StopFlag] : []);
         var plan = parsed.GetValue(_seed) is { } seed ? validation.Plan with { FirstSeed = seed } : validation.Plan;
         return _options.RunAsync(parsed, validation with { Plan = plan });
     }

@@ -28,9 +28,10 @@ public static class CampaignOutput
     /// <param name="directory">It is created if necessary.</param>
     /// <param name="trend">A file with a line for each campaign; null for none.</param>
     /// <param name="warn">Receives problems with the files, which do not affect the verdict.</param>
-    /// <returns>The findings of the trend, and the text of <c>summary.md</c> if there is one.</returns>
-    public static (IReadOnlyList<FindingLife> Lives, string? Summary) Save(
-        CampaignSummary outcome, string directory, string? trend, Action<string> warn)
+    /// <param name="retestFlags">The flags with which <c>retest</c> finds that file.</param>
+    /// <returns>The campaigns of the trend up to this one, and the text of <c>summary.md</c> if there is one.</returns>
+    public static (IReadOnlyList<TrendPoint> Trend, string? Summary) Save(
+        CampaignSummary outcome, string directory, string? trend, Action<string> warn, IReadOnlyList<string>? retestFlags = null)
     {
         // The path is hashed, because a trend file may be published.
         var id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Path.GetFullPath(directory))))[..16];
@@ -39,7 +40,9 @@ public static class CampaignOutput
             ? validation.Findings.Count > 0 || (validation.Coverage.FailedCheck is null && point.Systems.Count > 0)
             : outcome.IsComplete;
         var campaigns = trend is not null && hasTested ? TrendFile.Add(trend, point, warn, replaces: id) : [];
-        var files = CampaignFiles.Of(outcome, campaigns, test => TryLoad(Path.Combine(directory, test))).ToList();
+        if (trend is not null && !hasTested && outcome.IsComplete)
+            Try(() => TrendFile.UpdateBadge(trend, outcome.Validity), warn);
+        var files = CampaignFiles.Of(outcome, campaigns, test => TryLoad(Path.Combine(directory, test)), retestFlags).ToList();
         var folder = new OutputFolder(directory);
         Try(() => Directory.CreateDirectory(Path.Combine(directory, CampaignFiles.Stories)), warn);
         foreach (var finding in outcome is ValidationSummary ? point.Replays : [])
@@ -50,13 +53,13 @@ public static class CampaignOutput
 
         if (outcome is ValidationSummary)
         {
-            var findings = outcome.Findings.Select(finding => (finding.Example with { Id = finding.Id }, FindingText.CommandOf(finding)));
+            var findings = outcome.Findings.Select(each => (each.Example with { Id = each.Id }, FindingText.PortableCommandOf(each)));
             FindingFiles.Save(directory, outcome.Plan.Systems[0], findings, warn);
         }
 
         foreach (var (name, text) in files)
             Try(() => folder.Write(name, text), warn);
-        return (FindingLife.Of(campaigns), files.Find(file => file.Name == RunExports.Summary).Text);
+        return (campaigns, files.Find(file => file.Name == RunExports.Summary).Text);
     }
 
     /// <summary>Writes a file that the verdict does not depend on, so a failure is only a warning.</summary>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using RaftTorture.Campaigns;
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Artifacts;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Running.Files;
@@ -32,6 +33,8 @@ public static class TrendFile
                 orderby each.Life?.Stage != FindingTrend.NotTried
                 select each.Finding with { PassesLeft = each.Life?.Replays is var (passed, all) ? Math.Max(1, all - passed) : 1 };
             var last = before.LastOrDefault(campaign => campaign.NextSeed is not null);
+            if (before.Select(each => each.Baseline).LastOrDefault(each => each?.IsSameBuildAs(plan.Baseline) is true) is { } baseline)
+                plan = plan with { Baseline = baseline };
             return last is null && !known.Any() ? plan
                 : plan.ContinueAt(before.Max(campaign => campaign.NextSeed) ?? plan.FirstSeed, known)
                     .ContinueAfter(last?.Tried, last?.ClassAges);
@@ -80,7 +83,7 @@ public static class TrendFile
             TrendPoint[] campaigns = [.. JsonLines.Read<TrendPoint>(path, notice: null)];
             var trend = UpTo(campaign, campaigns);
             OutputFile.Chart.Write(TrendPath.ChartOf(path), TrendChart.Render(campaigns));
-            OutputFile.Chart.Write(TrendPath.BadgeOf(path), FindingLife.Badge(FindingLife.Of(trend)));
+            OutputFile.Chart.Write(TrendPath.BadgeOf(path), FindingLife.Badge(FindingLife.Of(trend), campaign.Validity));
             return trend;
         }
         catch (Exception damage) when (damage is IOException or UnauthorizedAccessException or JsonException)
@@ -90,6 +93,13 @@ public static class TrendFile
         }
 
         bool IsReplaced(TrendPoint line) => line.Interrupted == replaces;
+    }
+
+    /// <summary>Gives the badge the verdict of a campaign that has tested nothing, and so adds no line.</summary>
+    public static void UpdateBadge(string path, Validity verdict)
+    {
+        if (File.Exists(path) && TrendPath.IsTrend(path))
+            OutputFile.Chart.Write(TrendPath.BadgeOf(path), FindingLife.Badge([], verdict));
     }
 
     /// <returns>All campaigns of the file up to this one; empty if the file does not have it.</returns>

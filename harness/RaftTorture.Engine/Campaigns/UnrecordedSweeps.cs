@@ -20,11 +20,16 @@ internal static class UnrecordedSweeps
         foreach (var attempt in attempts.Where(each => !known.Contains(Relative(each.FullName))))
         {
             var files = RunDirectory.Open(attempt.FullName);
-            if (MethodRun.Open(files)?.Case is not { Method: Method.Rules or Method.Fuzz, Known: null, StartSeconds: { } start }
+            if (MethodRun.Open(files)?.Case is not { StartSeconds: { } start } each
                 || MethodRun.ReadReport(files)?.Result is not { Details: { } details } result)
                 continue;
+
+            // Another case is recorded late only while its failures are replayed on the baseline.
+            var isSweep = each is { Method: Method.Rules or Method.Fuzz, Known: null };
+            if (!isSweep && details.Occurrences.Count == 0)
+                continue;
             result = result with { Directory = ".", Details = details with { IsInterrupted = true, SpentSeconds = start + result.Seconds } };
-            lines.Add(result.WithPaths(path => Relative(Path.Combine(files.Path, path))).After(lines, keepsItems: true));
+            lines.Add(result.WithPaths(path => Relative(Path.Combine(files.Path, path))).After(lines, keepsItems: isSweep));
         }
 
         return lines[recorded.Count..];

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Methods;
 using RaftTorture.Engine.Sweeps;
@@ -39,6 +40,8 @@ public sealed class ValidationCases(
     /// <summary>The limit is for the cases beside the search. It shrinks while runs are late, but never to none.</summary>
     public JobPool Jobs { get; } = CreatePool(MachineCapacity.Read(), maxJobs);
 
+    private BaselineReplays Comparisons { get; } = new(directory.Identity.Plan);
+
     private string SharedPath => directory.In("calibration.json");
 
     /// <summary>Shrinks the findings of paced runs; null if that is not possible.</summary>
@@ -54,47 +57,21 @@ public sealed class ValidationCases(
 
     public async Task<(CaseResult? Result, Overload Overload)> PlayAsync(CampaignCase each, CancellationToken interrupt)
     {
-        var isSweep = each.Method is Method.Rules or Method.Fuzz;
-        if (isSweep && subject.WhyNoLockstep is { } why)
+        if (IsSweep(each) && subject.WhyNoLockstep is { } why)
             return (MethodRun.LeftOut(each, why), Overload.None);
         each = await AfterCalibrationAsync(each);
-        Plan plan;
-        try
-        {
-            plan = subject.PlanOf(each, directory.Identity.Plan);
-        }
-        catch (PlanException refused)
-        {
-            return (MethodRun.Refused(each, refused), Overload.None);
-        }
-
-        var (watch, files) = (Stopwatch.StartNew(), RunDirectory.CreateNext(directory.In("runs"), RealCases.NameOf(each)));
-        MethodRun.Prepare(files, plan, RequestFor(each, isSweep));
-        _running[each.Number] = files;
-        var process = startAsync(plan, files, interrupt);
-        if (isSweep)
-            _calibration ??= AwaitCalibrationAsync(files, process);
-        var problem = await process;
-        _running.TryRemove(each.Number, out _);
-
-        // What a sweep had found before its process failed still counts.
-        var report = MethodRun.ReadReport(files);
+        var (result, report, path) = await RunAsync(each, subject, interrupt);
         if (report?.Habits is { } learned)
             Share(() => _profile = learned);
-        var result = report?.Result ?? new CaseResult(each.Number, Validity.Unknown);
-        if (report is not { Progress: null } || (problem is not null && result.Validity != Validity.Invalid))
+        if (subject.Baseline is not null && each.Method != Method.Fuzz && result.Details is { Occurrences.Count: > 0 } details)
         {
-            var hasFailed = !interrupt.IsCancellationRequested;
-            var sentence = hasFailed ? problem ?? "it left no result" : "it was interrupted";
-            result = result with { Validity = Validity.Unknown, IsHarnessFailure = hasFailed, Sentence = sentence };
+            var compared = await Comparisons.CompareAsync(each, result, (replay, isOld) => ReplayAsync(replay, isOld, interrupt));
+            result = result with { Details = details with { Baseline = compared } };
         }
 
-        var details = (result.Details ?? new()) with { IsInterrupted = interrupt.IsCancellationRequested };
-        result = (result with { Seconds = watch.Elapsed.TotalSeconds, Details = details, Directory = isSweep ? "." : result.Directory })
-            .WithPaths(path => Path.GetRelativePath(directory.Path, Path.Combine(files.Path, path)));
-
         // Never report MayHaveDecided, or the pool would discard the result. The ledger records the overload, and the case is repeated.
-        return (_files.Prune(each, result, files.Path), report?.Overload is null or Overload.None ? Overload.None : Overload.Harmless);
+        return (path is null ? result : _files.Prune(each, result, path),
+            report?.Overload is null or Overload.None ? Overload.None : Overload.Harmless);
     }
 
     public Task<ShrunkFailure?> ShrinkAsync(Finding bug, TimeSpan budget, Action<string> report, CancellationToken interrupt) =>
@@ -108,15 +85,69 @@ public sealed class ValidationCases(
         return new(beside, _ => { }) { ExtraSlots = Math.Clamp(jobs - beside, 0, 2) };
     }
 
-    private MethodRequest RequestFor(CampaignCase each, bool isSweep)
+    private static bool IsSweep(CampaignCase each) => each.Method is Method.Rules or Method.Fuzz;
+
+    /// <summary>Runs a case on this build or on the baseline.</summary>
+    /// <returns>Its result, what its process has reported, and its directory. The last two are null if its plan was refused.</returns>
+    private async Task<(CaseResult Result, MethodReport? Report, string? Path)> RunAsync(
+        CampaignCase each, ValidationSubject build, CancellationToken interrupt)
+    {
+        Plan plan;
+        try
+        {
+            plan = build.PlanOf(each, directory.Identity.Plan);
+        }
+        catch (PlanException refused)
+        {
+            return (MethodRun.Refused(each, refused), null, null);
+        }
+
+        var (watch, files) = (Stopwatch.StartNew(), RunDirectory.CreateNext(directory.In("runs"), RealCases.NameOf(each)));
+        MethodRun.Prepare(files, plan, RequestFor(each, build));
+        _running[each.Number] = files;
+        var process = startAsync(plan, files, interrupt);
+        if (IsSweep(each) && build == subject)
+            _calibration ??= AwaitCalibrationAsync(files, process);
+        var problem = await process;
+        _running.TryRemove(each.Number, out _);
+
+        // What a sweep had found before its process failed still counts.
+        var report = MethodRun.ReadReport(files);
+        var result = report?.Result ?? new CaseResult(each.Number, Validity.Unknown);
+        if (report is not { Progress: null } || (problem is not null && result.Validity != Validity.Invalid))
+        {
+            var hasFailed = !interrupt.IsCancellationRequested;
+            var sentence = hasFailed ? problem ?? "it left no result" : "it was interrupted";
+            result = result with { Validity = Validity.Unknown, IsHarnessFailure = hasFailed, Sentence = sentence };
+        }
+
+        var details = (result.Details ?? new()) with { IsInterrupted = interrupt.IsCancellationRequested };
+        var hasFiles = IsSweep(each) || details.Occurrences.Count > 0;
+        result = result with { Seconds = watch.Elapsed.TotalSeconds, Details = details, Directory = hasFiles ? "." : result.Directory };
+        return (result.WithPaths(path => Path.GetRelativePath(directory.Path, Path.Combine(files.Path, path))), report, files.Path);
+    }
+
+    /// <summary>Replays the failures of a case. A replay that was cut short counts only if it has failed.</summary>
+    private async Task<CaseResult?> ReplayAsync(CampaignCase replay, bool isOnBaseline, CancellationToken interrupt)
+    {
+        if (interrupt.IsCancellationRequested)
+            return null;
+        var (result, _, path) = await RunAsync(replay, isOnBaseline ? subject.Baseline! : subject, interrupt);
+        if (path is not null)
+            NodeData.Delete(path, Console.Error.WriteLine);
+        return interrupt.IsCancellationRequested && result.Validity != Validity.Invalid ? null : result;
+    }
+
+    private MethodRequest RequestFor(CampaignCase each, ValidationSubject build)
     {
         var plan = directory.Identity.Plan;
         var stops = each is { Method: Method.Fuzz, Known: null } && plan.RunFlags.Contains(Validation.StopFlag);
         return new(each, each.Method == Method.Points ? Math.Min(maxJobs ?? int.MaxValue, Jobs.Limit + 1) : maxJobs)
         {
-            Habits = _profile,
+            Habits = build == subject ? _profile : null,
+            BaselineSystem = each.Method == Method.Fuzz ? build.Baseline?.PlanOf(each, plan).System : null,
             IsRetest = plan.IsRetest,
-            SharedCalibration = isSweep ? SharedPath : null,
+            SharedCalibration = IsSweep(each) ? SharedPath : null,
             StopsUnlessExpected = stops && plan.Expected is { Findings.Count: > 0 } expected ? [.. expected.Findings.Keys] : null,
         };
     }
@@ -126,7 +157,7 @@ public sealed class ValidationCases(
     {
         var watch = Stopwatch.StartNew();
         await (_calibration ?? Task.CompletedTask);
-        return each is { Method: Method.Rules or Method.Fuzz, TimeLimitSeconds: { } seconds }
+        return IsSweep(each) && each.TimeLimitSeconds is { } seconds
             ? each with { TimeLimitSeconds = Math.Max((seconds + 1) / 2, seconds - (int)watch.Elapsed.TotalSeconds) }
             : each;
     }

@@ -28,6 +28,7 @@ public sealed class MethodRun
 
     private readonly RunDirectory _files;
     private readonly MethodRequest _request;
+    private string? _typedProgram;
 
     private MethodRun(RunDirectory files, MethodRequest request) => (_files, _request) = (files, request);
 
@@ -60,7 +61,7 @@ public sealed class MethodRun
     /// <param name="template">Has the plan of the directory, and the system.</param>
     public async Task RunAsync(TestRun template, CancellationToken interrupt)
     {
-        template = template with { CreateDirectory = () => _files };
+        (template, _typedProgram) = (template with { CreateDirectory = () => _files }, template.Program);
         try
         {
             Write(Case.Method switch
@@ -130,8 +131,12 @@ public sealed class MethodRun
     private static T? Read<T>(string path) where T : class =>
         File.Exists(path) ? JsonSerializer.Deserialize<T>(File.ReadAllBytes(path), RunJson.Line) : null;
 
-    private void Write(MethodReport report) =>
+    private void Write(MethodReport report)
+    {
+        if (report.Result.Details is { } details && _typedProgram is { } program)
+            report = report with { Result = report.Result with { Details = PortableCommands.Add(details, Case.Method!.Value, program) } };
         AtomicFile.Write(ReportPath(_files), JsonSerializer.Serialize(report, RunJson.Line));
+    }
 
     private CaseResult NoStart(Verdict verdict) =>
         LeftOut(Case, $"the cluster does not start in lockstep: {verdict.Summary}", isUnusable: true);
@@ -144,6 +149,8 @@ public sealed class MethodRun
         sweep.ReadOrders = _request.SharedCalibration is { } path ? () => SharedCalibration.Read(path).Orders : null;
         sweep.Replays = Case.Known is null ? null : [.. Case.Replays.Select(known => known.ToReplay(_request.IsRetest))];
         sweep.Changed = Report;
+        if (_request.BaselineSystem is { } older)
+            sweep.Baseline = ResolvedPlan.Resolve(template.Plan with { System = older }, PlanOrigin.File);
         var (record, _, startFailure) = await sweep.RunAsync(stop.Token);
         var warnings = record.Environment.Where(entry => entry.Key == TestRun.WarningsName).SelectMany(entry => entry.Value.Split('\n'));
         string[] machineLacks = WatchedProgram.WhyMissing is null ? [] : [Prerequisite.PointsId];
@@ -161,8 +168,8 @@ public sealed class MethodRun
                 SettledIds = settled,
                 Habits = sweep.Profile.IsMeasured ? sweep.Profile.ForNextSweep() : null,
             });
-            if (_request.StopsUnlessExpected is { } expected
-                && soFar.Occurrences.Any(seen => settled.Contains(seen.Id) && !seen.FormerIds.Append(seen.Id).Any(expected.Contains)))
+            if (_request.StopsUnlessExpected is { } expected && soFar.Occurrences.Any(seen => settled.Contains(seen.Id)
+                && !seen.FormerIds.Append(seen.Id).Concat(seen.Alongside ?? []).Any(expected.Contains)))
                 _ = stop.CancelAsync();
         }
 
@@ -275,6 +282,9 @@ internal sealed record MethodRequest(CampaignCase Case, int? Jobs)
 
     /// <summary>The path of the validation's <see cref="Sweeps.SharedCalibration"/>; null unless the case is a sweep.</summary>
     public string? SharedCalibration { get; init; }
+
+    /// <summary>The system with whose build a case of <c>fuzz</c> compares its failures; otherwise null.</summary>
+    public string? BaselineSystem { get; init; }
 
     /// <summary>The expected ids, if the search must end at the first finding with another id; otherwise null.</summary>
     public IReadOnlyList<string>? StopsUnlessExpected { get; init; }

@@ -30,6 +30,9 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
     /// <summary>Why rules and fuzz cannot run here; null if they can.</summary>
     public string? WhyNoLockstep { get; init; } = WhyNoNamespaces();
 
+    /// <summary>The older build with which failures are compared; null for none.</summary>
+    public ValidationSubject? Baseline { get; init; }
+
     private bool SetsThreshold => template.SnapshotThreshold != new Plan { Seed = 0 }.SnapshotThreshold;
 
     /// <summary>Why this machine has no lockstep; null if it has.</summary>
@@ -66,8 +69,9 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
     /// <exception cref="PlanException">The method of the case cannot test this system.</exception>
     internal Plan PlanOf(CampaignCase each, CampaignPlan campaign)
     {
-        // Only the validation knows which findings are expected.
-        var stops = campaign.RunFlags.Contains(Validation.StopFlag) && campaign.Expected is not { Findings.Count: > 0 };
+        // Only the validation knows which findings are expected, and only the search which of its own the baseline has.
+        var stops = campaign.RunFlags.Contains(Validation.StopFlag) && campaign.Expected is not { Findings.Count: > 0 }
+            && (campaign.Baseline is null || each.Method == Method.Fuzz);
         var plan = resolve(each.Method switch
         {
             Method.Check => _run,

@@ -24,7 +24,7 @@ internal sealed class FuzzSweep : Sweep
             HasFixedSize = Plan.Nodes.Length > Episode.NodeCount || isCompose,
             WhyNoBystander = Plan.Nodes.Length == Episode.NodeCount && isCompose ? "the Compose file has three nodes" : null,
         };
-        var search = new FuzzSearch(Plan, episodes, addsNodes: !isCompose, Case?.Explained, Replays);
+        var search = new FuzzSearch(Plan, episodes, addsNodes: !isCompose, Case?.Explained, Replays, hasBaseline: Baseline is not null);
         search.RepeatFirst(Case?.Memory?.Values.SelectMany(activity => activity.Inconclusive) ?? []);
         return search;
     });
@@ -42,7 +42,8 @@ internal sealed class FuzzSweep : Sweep
         $"{English.Count(Episodes.Episodes, "test")}, "
         + $"{English.Count(Episodes.Tallies.Sum(each => each.Tried.Count()), "distinct fault")}, {CoverageOf(Episodes.Tallies)}";
 
-    internal override IEnumerable<string> SettledIds => Triage.Findings.Where(each => each.IsDone || each.IsNamedCrash).Select(Triage.IdOf);
+    internal override IEnumerable<string> SettledIds => Triage.Findings
+        .Where(each => (each.IsDone || each.IsNamedCrash) && (each.IsRegression || Baseline is null)).Select(Triage.IdOf);
 
     private protected override IEnumerable<Occurrence> Failures => Triage.Findings.Select(OccurrenceOf);
 
@@ -119,11 +120,13 @@ internal sealed class FuzzSweep : Sweep
     private Occurrence OccurrenceOf(FailureShrinker finding)
     {
         var (failure, reproducer, (runs, failures)) = (finding.Failure, finding.Reproducer, finding.Repeated);
+        var all = AllOf(finding);
         var plan = Search.PlanOf(reproducer, failure.SnapshotThreshold) with { TimeLimitSeconds = PlanDefaults.TimeLimitSeconds(Plan) };
         var place = Occurrence.At($"{reproducer[^1]}", FolderOf(failure.Trial), (Template with { Plan = plan }).Repeat) with
         {
             Id = Triage.IdOf(finding),
-            FormerIds = [.. AllOf(finding).SelectMany(each => each.First.Observed.FormerIds).Distinct()],
+            FormerIds = [.. all.SelectMany(each => each.First.Observed.FormerIds).Distinct()],
+            Alongside = all.Select(each => each.Companions.Select(Triage.IdOf)).Aggregate(Enumerable.Intersect).ToList() is [_, ..] ids ? ids : null,
             ReplayFlags = KnownFinding.FlagsOf(plan.Episodes!.Value, plan.SnapshotThreshold),
             ReplaySteps = StepSearch.Describe(reproducer, failure.Steps.TakeLast(reproducer.Length)),
             Rate = runs > 0 ? new(failures, runs) : null,

@@ -37,6 +37,9 @@ public abstract class Sweep
     /// <summary>Completes when the next trial has ended, which may give an idle job something to do.</summary>
     private TaskCompletionSource _trialEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    /// <summary>The baseline is calibrated too, because it may have other timeouts.</summary>
+    private SystemProfile _baselineProfile = new();
+
     private TestRunResult? _first;
     private string? _whyUnmeasured, _state;
     private int _trials, _running, _failedMeasurements;
@@ -63,6 +66,9 @@ public abstract class Sweep
 
     /// <summary>Its case of a validation, which says what is known already; null if this sweep runs alone.</summary>
     internal CampaignCase? Case { get; set; }
+
+    /// <summary>The older build with which a search compares its failures; null for none.</summary>
+    internal ResolvedPlan? Baseline { get; set; }
 
     /// <summary>The known findings to replay instead of testing rules or searching; null for none.</summary>
     internal IReadOnlyList<Replay>? Replays { get; set; }
@@ -307,18 +313,19 @@ public abstract class Sweep
 
     private async Task RunAsync(SweepTrial trial, Func<string?> whyStopped, CancellationToken stop)
     {
-        var (known, stepped) = (Profile, (SteppedTrial?)null);
+        var (known, stepped) = (trial.IsOnBaseline ? _baselineProfile : Profile, (SteppedTrial?)null);
         var run = Template with
         {
-            Plan = trial.Plan,
+            Plan = trial.IsOnBaseline ? trial.Plan with { System = Baseline!.Plan.System } : trial.Plan,
+            System = trial.IsOnBaseline ? Baseline!.System : Template.System,
             CreateDirectory = () => RunDirectory.At(Path.Combine(_directory.Value.Path, "trials", trial.Name)),
             Observe = _ => new NoObserver(),
-            WritesReport = validity => validity == Validity.Invalid && Template.WritesReport(validity),
+            WritesReport = validity => validity == Validity.Invalid && !trial.IsOnBaseline && Template.WritesReport(validity),
             Warn = _trials == 0 && !known.IsMeasured ? Template.Warn : _ => { },
             Schedule = new LockstepSchedule(trial.Name, cluster => stepped = trial.Create(cluster, known))
             {
                 Started = () => ReportState(known.IsMeasured ? "running its first tests" : "calibrating"),
-                Learned = Learn,
+                Learned = trial.IsOnBaseline ? LearnBaseline : Learn,
                 CompletePlan = trial.CompletePlan,
             },
         };
@@ -327,7 +334,7 @@ public abstract class Sweep
             NodeData.Delete(result.Directory.Path, Template.Warn);
         lock (_gate)
         {
-            if (result.Record.Phases.Any(phase => phase.Phase == Phase.SetUp))
+            if (result.Record.Phases.Any(phase => phase.Phase == Phase.SetUp) && !trial.IsOnBaseline)
             {
                 _first = _first is not null && Facts(_first).Any() ? _first : result;
                 _failedMeasurements += Profile.IsMeasured ? 0 : result.StartFailure is null ? 1 : 2;
@@ -356,6 +363,8 @@ public abstract class Sweep
             Jobs is null && attempt.StartFailure is { IsStillStarting: true } && stepped is not { Conductor.HasBegunScenario: true };
 
         static void Delete(TestRunResult attempt) => Directory.Delete(attempt.Directory.Path, recursive: true);
+
+        void LearnBaseline(SystemProfile profile) => Enter(_ => _baselineProfile = _baselineProfile.Merge(known, profile));
 
         void Learn(SystemProfile profile)
         {

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Programs;
 
@@ -69,8 +70,13 @@ internal sealed record ReleaseLoopDisk(string Device) : KernelRequest<EmptyReply
 /// <summary>Creates an empty file system on an unmounted disk. Previous content is lost.</summary>
 internal sealed record FormatDisk(string Device, string Filesystem = "ext4") : KernelRequest<EmptyReply>
 {
+    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(10), PollInterval = TimeSpan.FromMilliseconds(10);
+
     protected override async Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
+        // A copy of the old mount in another mount namespace can outlive the unmount for a moment. mkfs refuses the device until then.
+        for (var start = Stopwatch.GetTimestamp(); SystemCalls.IsClaimed(Device) && Stopwatch.GetElapsedTime(start) < ReleaseTimeout;)
+            await Task.Delay(PollInterval, cancellation);
         await FormatAsync(Device, Filesystem, services, cancellation);
         return EmptyReply.It;
     }

@@ -36,6 +36,14 @@ internal static class SystemCalls
     public static SafeFileHandle? TryOpenDevice(string path, bool forWriting) => TryOpen(path, forWriting ? ReadWrite : ReadOnly)
         ?? (Marshal.GetLastPInvokeError() is Busy or NoSuchDevice ? null : throw Failure($"open {path}"));
 
+    /// <summary>Whether a file system or a program holds a block device exclusively. An exclusive open then fails (open(2)).</summary>
+    public static bool IsClaimed(string device)
+    {
+        const int exclusive = 0x80;
+        using var handle = TryOpen(device, ReadOnly | exclusive);
+        return handle is null && Marshal.GetLastPInvokeError() == Busy;
+    }
+
     /// <summary>Opens a regular file or a directory, and keeps its access time. Null for anything else, or if it is gone.</summary>
     public static SafeFileHandle? TryOpenData(string path)
     {

@@ -58,6 +58,14 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
     /// <summary>Whether the failure is a crash whose id is just its symptom. All other ids include the trigger.</summary>
     public bool IsNamedCrash { get; init; }
 
+    /// <summary>Null unless the search has a baseline. Shrinking waits for its result.</summary>
+    public BaselineComparison? Comparison { get; init; }
+
+    public bool IsRegression => Comparison is { IsDone: true, Result.Status: BaselineStatus.Regression };
+
+    /// <summary>The other failures of the test that failed.</summary>
+    public List<FailureShrinker> Companions { get; } = [];
+
     /// <summary>Whether the failure has reproduced on a new cluster.</summary>
     public bool IsReproduced { get; private set; }
 

@@ -14,10 +14,16 @@ internal sealed class Triage
     private ILookup<string, TriggerClass> _knownTriggers = Array.Empty<TriggerClass>().ToLookup(_ => "");
 
     /// <summary>The tested triggers of each symptom; null if they must be listed again. A night has thousands of failures.</summary>
-    private ILookup<string, TriggerClass>? _testedTriggers;
+    private ILookup<(string Symptom, bool IsRegression), TriggerClass>? _testedTriggers;
 
     /// <inheritdoc cref="AddKnown" path="/param"/>
     public Triage(IReadOnlyCollection<string> knownIds) => AddKnown(knownIds);
+
+    /// <summary>Whether each failure is compared with an older build.</summary>
+    public bool HasBaseline { get; init; }
+
+    /// <summary>The comparison with the baseline that gets the next trial; null if none is waiting.</summary>
+    public BaselineComparison? NextComparison => _all.Select(each => each.Comparison).FirstOrDefault(e => e is { IsDone: false, IsRunning: false });
 
     /// <summary>One shrinker for each failure.</summary>
     public IReadOnlyList<FailureShrinker> All => _all;
@@ -32,17 +38,20 @@ internal sealed class Triage
     public bool HasTriggers => _knownTriggers.Count > 0 || _all.Exists(finding => !finding.IsNamedCrash);
 
     /// <summary>Whether a failure waits for its first or next replay.</summary>
-    public bool HasBacklog => Unfinished.Any(finding => !finding.IsRunning);
+    public bool HasBacklog => Waiting.Any();
 
     /// <summary>
     /// Whether some failure needs no further replay. A second crash with the same error waits for the replays of the first.
     /// </summary>
     public bool HasSettledFinding =>
-        _all.Exists(finding => finding.IsDone && !(finding.IsNamedCrash && Unfinished.Any(other => other.Symptom == finding.Symptom)));
+        _all.Exists(finding => finding.IsDone && (finding.IsRegression || !HasBaseline)
+            && !(finding.IsNamedCrash && Unfinished.Any(other => other.Symptom == finding.Symptom)));
 
     public int UnfinishedCount => Unfinished.Count();
 
     private IEnumerable<FailureShrinker> Unfinished => _all.Where(finding => !finding.IsDone);
+
+    private IEnumerable<FailureShrinker> Waiting => Unfinished.Where(each => each is { IsRunning: false, Comparison: null or { IsDone: true } });
 
     /// <summary>Adds findings to compare failures with. The other methods of a validation explain some while the search runs.</summary>
     /// <param name="knownIds">Findings whose trigger need not be found, because they are expected or were explained elsewhere.</param>
@@ -62,7 +71,11 @@ internal sealed class Triage
         // A crash without a message needs its trigger to tell it from other crashes, unless the target file expects all such crashes.
         var isNamedCrash =
             failure.Observed.Crash is not null && (!LoggedError.IsBareId(failure.Symptom) || _knownIds.Contains(failure.Symptom));
-        var finding = new FailureShrinker(failure, _passes) { IsNamedCrash = isNamedCrash };
+        var finding = new FailureShrinker(failure, _passes)
+        {
+            IsNamedCrash = isNamedCrash,
+            Comparison = HasBaseline ? ComparisonOf(failure) : null,
+        };
         if (known is not null)
             finding.AssignTo(known);
         else if (finding.IsNamedCrash && !WantsExplanationOfCrash(failure.Symptom))
@@ -76,7 +89,7 @@ internal sealed class Triage
     public void Update()
     {
         _testedTriggers = null;
-        foreach (var finding in Unfinished)
+        foreach (var finding in Waiting)
         {
             finding.PlanNext(KnownTriggersOf(finding));
             _testedTriggers = finding.IsDone ? null : _testedTriggers;
@@ -84,9 +97,9 @@ internal sealed class Triage
     }
 
     /// <summary>Returns the failure to replay next, or null. One that may be a duplicate waits until the earlier one is shrunk.</summary>
-    public FailureShrinker? Next() => Unfinished.Where(finding => !finding.IsRunning)
-        .Where(each => KnownTriggersOf(each).Any(each.Contains) || each == Unfinished.First(other => other.Symptom == each.Symptom))
-        .MinBy(finding => DoubtAbout(finding) is not null);
+    public FailureShrinker? Next() => Waiting
+        .Where(each => KnownTriggersOf(each).Any(each.Contains) || each == Unfinished.First(other => MayBeSame(each, other)))
+        .MinBy(finding => (!finding.IsRegression, DoubtAbout(finding) is not null));
 
     /// <summary>Whether some failure is certainly not one of the known findings.</summary>
     public bool HasNewFinding => _all.Exists(finding => _knownIds.Count == 0 || (finding.IsDone && !_knownIds.Contains(IdOf(finding))));
@@ -112,20 +125,33 @@ internal sealed class Triage
             return null;
         if (KnownTriggersOf(finding).Where(finding.Contains).ToList() is [var known, ..])
             return Triggers.IdOf(finding.Symptom, known);
-        var earliest = Unfinished.First(other => other.Symptom == finding.Symptom && !KnownTriggersOf(other).Any(other.Contains));
+        var earliest = Unfinished.First(other => MayBeSame(finding, other) && !KnownTriggersOf(other).Any(other.Contains));
         return earliest == finding ? null : IdOf(earliest);
+    }
+
+    /// <summary>A regression is never a duplicate of a bug that the baseline has, nor the other way round.</summary>
+    private static bool MayBeSame(FailureShrinker one, FailureShrinker other) =>
+        (one.Symptom, one.IsRegression) == (other.Symptom, other.IsRegression);
+
+    /// <summary>Crashes with the same message share a comparison, unless that has come to no result.</summary>
+    private BaselineComparison ComparisonOf(EpisodeFailure failure)
+    {
+        var isNamedCrash = LoggedError.IsSpecificId(failure.Symptom);
+        var earlier = isNamedCrash ? _all.FindLast(each => each.Symptom == failure.Symptom)?.Comparison : null;
+        return earlier is { IsDone: false } or { Result.Status: BaselineStatus.Open or BaselineStatus.Regression } ? earlier
+            : new(failure, BaselineResult.KindOf(failure.Symptom, failure.Episodes[^1].Activity.Name));
     }
 
     private IEnumerable<FailureShrinker> BestOf(IEnumerable<FailureShrinker> findings) =>
         findings.GroupBy(IdOf).Select(same => same.MinBy(each =>
-            (each.IsKnown, !each.Trigger.IsTested, each.Trigger.Classes.Count(), each.Failure.Episodes.Length))!);
+            (!each.IsRegression, each.IsKnown, !each.Trigger.IsTested, each.Trigger.Classes.Count(), each.Failure.Episodes.Length))!);
 
     /// <summary>
     /// Attributes a failure that never reproduced to a new finding whose trigger occurred in any episode of the same cluster. Expected
     /// findings are excluded, because a long trial contains nearly every trigger.
     /// </summary>
     private string? NewFindingThatExplains(FailureShrinker finding) => _all
-        .Where(other => other is { IsKnown: false, Trigger.IsTested: true } && other.Symptom == finding.Symptom)
+        .Where(other => other is { IsKnown: false, Trigger.IsTested: true } && MayBeSame(finding, other))
         .Where(other => EpisodeTriggers.Of(finding.Failure.Episodes).WithImplied().HasFlag(other.Trigger.Classes))
         .Select(IdOf).FirstOrDefault(id => !_knownIds.Contains(id));
 
@@ -138,8 +164,9 @@ internal sealed class Triage
 
     private List<TriggerClass> KnownTriggersOf(FailureShrinker finding)
     {
-        _testedTriggers ??= _all.Where(each => each.IsDone && each.Trigger.IsTested).Select(each => (each.Symptom, each.Trigger.Classes))
-            .Distinct().ToLookup(each => each.Symptom, each => each.Classes);
-        return finding.IsNamedCrash ? [] : [.. _knownTriggers[finding.Symptom].Union(_testedTriggers[finding.Symptom])];
+        _testedTriggers ??= _all.Where(each => each.IsDone && each.Trigger.IsTested)
+            .Select(each => (Key: (each.Symptom, each.IsRegression), each.Trigger.Classes)).Distinct().ToLookup(e => e.Key, e => e.Classes);
+        var known = finding.IsRegression ? [] : _knownTriggers[finding.Symptom];
+        return finding.IsNamedCrash ? [] : [.. known.Union(_testedTriggers[(finding.Symptom, finding.IsRegression)])];
     }
 }

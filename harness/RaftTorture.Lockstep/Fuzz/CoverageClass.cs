@@ -11,8 +11,8 @@ internal sealed class CoverageClass(string fault, string step, StartingState sta
     /// <summary>The steps of an activity vary a little, so a class whose fault was not triggered gets a second attempt.</summary>
     private const int MaxMisses = 2;
 
-    /// <summary>Identifies it within its activity, in journals and trends. It is a hash, because a trend has a thousand per line.</summary>
-    public string Key { get; } = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{fault}|{step}|{start}")), 0, 4);
+    /// <summary>Identifies it within its activity, as in <c>crash 3fa2c1</c>. The rest is hashed, because a trend has thousands.</summary>
+    public string Key { get; } = $"{fault} {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{step}|{start}")), 0, 3)}";
 
     public string Fault => fault;
 
@@ -57,6 +57,9 @@ internal sealed class CoverageClass(string fault, string step, StartingState sta
         : IsUnreachable ? ClassState.NotTriggered
         : Age > 0 ? ClassState.Earlier
         : ClassState.Open;
+
+    /// <summary>Returns the <see cref="Fault"/> of a <see cref="Key"/>.</summary>
+    public static string FaultOf(string key) => key.Split(' ')[0];
 
     /// <summary>Continues from the state that it had when the search was interrupted.</summary>
     public void Restore(ClassState state)

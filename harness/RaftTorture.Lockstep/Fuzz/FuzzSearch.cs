@@ -9,10 +9,11 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// </summary>
 /// <remarks>It keeps the files of the shortest trial of each finding, and of the trials that stay inconclusive.</remarks>
 /// <param name="addsNodes">False if the cluster has the same nodes whatever the episodes need.</param>
-/// <param name="knownIds">See <see cref="Fuzz.Triage"/>.</param>
+/// <param name="knownIds">See <see cref="Triage.AddKnown"/>.</param>
+/// <param name="hasBaseline">Whether failures are compared with an older build before anything else.</param>
 internal sealed class FuzzSearch(
-    Plan plan, EpisodeSearch episodes, bool addsNodes = true, IReadOnlyCollection<string>? knownIds = null, IEnumerable<Replay>? replays =
-        null)
+    Plan plan, EpisodeSearch episodes, bool addsNodes = true, IReadOnlyCollection<string>? knownIds = null,
+    IEnumerable<Replay>? replays = null, bool hasBaseline = false)
     : TrialSearch
 {
     /// <summary>Makes some episodes include an automatic snapshot, in systems that take the threshold from the plan.</summary>
@@ -22,7 +23,7 @@ internal sealed class FuzzSearch(
     private const int MaxRepeats = 4;
 
     /// <summary>Once there are findings, the search ends this much earlier, to leave time to compare its last failures with them.</summary>
-    private const double ReserveSeconds = 20, MaxReserveShare = 1.0 / 3;
+    private const double ReserveSeconds = 20, BaselineReserveSeconds = 3 * ReserveSeconds, MaxReserveShare = 1.0 / 3;
 
     /// <summary>How many failures may wait for replays, and how many inconclusive trials are kept. Each has files on the disk.</summary>
     private const int MaxBacklog = 24;
@@ -48,7 +49,7 @@ internal sealed class FuzzSearch(
 
     public EpisodeSearch Episodes => episodes;
 
-    public Triage Triage { get; } = new(knownIds ?? []);
+    public Triage Triage { get; } = new(knownIds ?? []) { HasBaseline = hasBaseline };
 
     /// <summary>The share of the time limit that is kept for repeating the last episodes, if they are inconclusive or fail.</summary>
     public double RetryShare { get; set => field = Math.Min(value, MaxReserveShare); }
@@ -94,6 +95,8 @@ internal sealed class FuzzSearch(
     public override SweepTrial? Next(double elapsedShare)
     {
         _budget.AdvanceTo(elapsedShare);
+        if (Triage.NextComparison is { } comparison)
+            return Compare(comparison);
         if (UrgentFailure() is { } urgent)
             return Shrink(urgent);
         if (_replays.Where(each => each.WantsTrial(elapsedShare)).MinBy(each => (each.Trials, each.Cost)) is { } replay)
@@ -114,14 +117,33 @@ internal sealed class FuzzSearch(
     /// Whether shrinking has a limited share of the time. Until there is a new finding it comes first, because the verdict depends on
     /// whether each failure is an expected one. With costly starts, that could take all of the time.
     /// </summary>
-    private bool LimitsShrinking => (HasFailedElsewhere || Triage.HasNewFinding || (HasCostlyStarts && !plan.StopAtViolation))
-        && _replays is [] && Triage.UnfinishedCount <= MaxBacklog;
+    private bool LimitsShrinking => _replays is [] && Triage.UnfinishedCount <= MaxBacklog
+        && (hasBaseline || HasFailedElsewhere || Triage.HasNewFinding || (HasCostlyStarts && !plan.StopAtViolation));
 
     /// <summary>The failure that is shrunk before the search continues; null for none.</summary>
     private FailureShrinker? UrgentFailure() =>
-        Triage.Next() is { } next && (!LimitsShrinking || _budget.Allows(Triage.DoubtAbout(next) is not null, HasCostlyStarts))
-            ? next
-            : null;
+        Triage.Next() is { } next && (!LimitsShrinking || Allows(next)) ? next : null;
+
+    /// <summary>The first regression of a kind is always shrunk at once. The bugs of the baseline get only the share of duplicates.</summary>
+    private bool Allows(FailureShrinker next) => Triage.DoubtAbout(next) is var doubt && ((next.IsRegression && doubt is null)
+        || _budget.Allows(mayBeDuplicate: doubt is not null || hasBaseline, HasCostlyStarts));
+
+    private SweepTrial Compare(BaselineComparison comparison)
+    {
+        var (isOnBaseline, attempt) = (comparison.IsOnBaseline, new EpisodeBatch(comparison.Begin()));
+        return Create(isOnBaseline ? "baseline" : "again", attempt, End, comparison.SnapshotThreshold, isOnBaseline: isOnBaseline);
+
+        void End(EndedTrial ended)
+        {
+            var hasRegression = Triage.All.Any(each => each.IsRegression && each.Symptom == comparison.Symptom);
+            if (ended is { IsCutShort: true, Failures: [] })
+                comparison.Cancel();
+            else
+                comparison.End(ended.Failures, ended.Outcomes.ElementAtOrDefault(attempt.Episodes.Length - 1), hasRegression);
+            Triage.Update();
+            Record(ended.Failures.Where(failure => !isOnBaseline && failure.Symptom != comparison.Symptom));
+        }
+    }
 
     private SweepTrial Shrink(FailureShrinker failure)
     {
@@ -161,24 +183,29 @@ internal sealed class FuzzSearch(
     /// <summary>Whether another episode may begin. Otherwise its cluster makes room for shrinking.</summary>
     private bool MaySearch(double elapsedShare)
     {
-        var comparisonShare = Triage.HasTriggers ? Math.Min(ReserveSeconds / plan.TimeLimitSeconds, MaxReserveShare) : 0;
+        var seconds = hasBaseline && Triage.All.Count > 0 ? BaselineReserveSeconds : Triage.HasTriggers ? ReserveSeconds : 0;
+        var comparisonShare = Math.Min(seconds / plan.TimeLimitSeconds, MaxReserveShare);
         IsOutOfTime |= Math.Max(comparisonShare, RetryShare) is > 0 and var reserve && elapsedShare > 1 - reserve;
         _budget.AdvanceTo(elapsedShare);
-        var mustShrink = LimitsShrinking ? UrgentFailure() is not null : Triage.HasBacklog;
-        return !IsOutOfTime && !mustShrink && !(plan.StopAtViolation && Triage.All.Count > 0);
+        var mustShrink = Triage.NextComparison is not null || (LimitsShrinking ? UrgentFailure() is not null : Triage.HasBacklog);
+        return !IsOutOfTime && !mustShrink && !(plan.StopAtViolation && Triage.All.Any(each => each.IsRegression || !hasBaseline));
     }
 
-    private LedgerEntry EntryOf(LedgerEntry entry, FailureShrinker failure) => Triage.DoubtAbout(failure) is { } other
+    private LedgerEntry EntryOf(LedgerEntry entry, FailureShrinker failure) => !hasBaseline && Triage.DoubtAbout(failure) is { } other
         ? entry with
         {
             Outcome = new TrialOutcome.Inconclusive(
                 $"{failure.Failure.Episodes[^1]}: it failed, and the time was up before replays could show whether the cause is {other}"),
             Trial = failure.First.Trial,
         }
-        : entry with { Outcome = new TrialOutcome.Failed(Triage.IdOf(failure), failure.First.Observed.Harm) };
+        : entry with
+        {
+            Outcome = new TrialOutcome.Failed(Triage.IdOf(failure), failure.First.Observed.Harm) { Baseline = failure.Comparison?.Result },
+        };
 
     private SweepTrial Create(
-        string purpose, EpisodeBatch batch, Action<EndedTrial> record, int? snapshotThreshold = null, bool hasExt4Defaults = false)
+        string purpose, EpisodeBatch batch, Action<EndedTrial> record, int? snapshotThreshold = null, bool hasExt4Defaults = false,
+        bool isOnBaseline = false)
     {
         var name = $"{purpose}-{++_trials}";
         var own = PlanOf(batch.Episodes, snapshotThreshold) with { Ext4Defaults = plan.Ext4Defaults || hasExt4Defaults };
@@ -186,6 +213,7 @@ internal sealed class FuzzSearch(
         return new SweepTrial(name, own, CreateTrial, Add)
         {
             CompletePlan = begun => begun with { Episodes = PlanOf(AsRun()).Episodes },
+            IsOnBaseline = isOnBaseline,
         };
 
         ImmutableArray<Episode> AsRun() => trial?.AsRun(batch.Episodes) ?? batch.Episodes;
@@ -194,7 +222,8 @@ internal sealed class FuzzSearch(
         {
             trial = new EpisodeTrial(own, cluster, known, batch.Planned) { AskForNext = batch.IsOpen ? AskForNext : null };
             trial.Conductor.KnownStalls = stalls;
-            Enter(_ => trial.Conductor.Profiler.Adopt(episodes.Learn(trial.Conductor)));
+            if (!isOnBaseline)
+                Enter(_ => trial.Conductor.Profiler.Adopt(episodes.Learn(trial.Conductor)));
             return trial;
         }
 
@@ -222,16 +251,16 @@ internal sealed class FuzzSearch(
                     Steps = [.. trial?.Steps.Take(begun.Length) ?? []],
                 }),
             ];
-            RecordChecks(trial, begun);
+            RecordChecks(isOnBaseline ? null : trial, begun);
             batch.LastHadFault = trial is { LastHadFault: true };
             record(new(name, end, outcomes, failures, trial?.Conductor.Abilities));
-            if (failures is [_, ..])
+            if (failures is [_, ..] && !isOnBaseline)
             {
                 _stalls.UnionWith(Symptoms.Find(end.Verdict) is { Harm: Harm.Stall } symptom ? [symptom.Id] : []);
                 _inconclusive.Remove($"{begun[^1]}");
             }
 
-            if (trial is not null)
+            if (trial is not null && !isOnBaseline)
                 episodes.Learn(trial.Conductor);
             return string.Concat(outcomes.Select(outcome => $"\n    {outcome.Episode}: {Describe(outcome)}"))
                 + (failures is [_, ..] ? $"\n    {begun[^1]}: failed, {Symptoms.FailedPart(end.Verdict).Summary}"
@@ -250,8 +279,7 @@ internal sealed class FuzzSearch(
         _budget.Searching--;
         foreach (var outcome in ended.Outcomes)
             Record(batch.IsOpen ? outcome : AsRepeatOf(batch.Episodes[0], outcome), ended.Name);
-        foreach (var failure in ended.Failures)
-            Record(failure);
+        Record(ended.Failures);
         episodes.Add(batch, ended.Outcomes, ended.Failures.FirstOrDefault()?.Episodes, ended.IsCutShort, ended.End.Seconds);
     }
 
@@ -266,8 +294,8 @@ internal sealed class FuzzSearch(
         else
             finding.EndAttempt(same, ended.Outcomes.ElementAtOrDefault(attempt.Episodes.Length - 1));
         Triage.Update();
-        foreach (var other in ended.Failures.Where(failure => failure != same))
-            Record(other);
+        foreach (var other in Record(ended.Failures.Where(failure => failure != same)).Where(_ => same is not null))
+            other.Companions.Add(finding);
     }
 
     private void EndReplay(EpisodeReplay replay, StepTest? moved, EndedTrial ended)
@@ -275,9 +303,8 @@ internal sealed class FuzzSearch(
         if (moved is not null && ended is { IsCutShort: true, Failures: [] })
             return; // The test stays pending, so the passes do not count without it.
         var explained = replay.Known.Where(known => known.Trigger is not null && moved is not { IsSurvey: true });
-        var findings = ended.Failures.Select(failure =>
-            Record(failure, explained.FirstOrDefault(known => EpisodeReplay.IsSame(known, failure))?.Trigger));
-        replay.End(moved, ended.Outcomes, [.. findings], ended.Abilities);
+        var findings = Record(ended.Failures, failure => explained.FirstOrDefault(known => EpisodeReplay.IsSame(known, failure))?.Trigger);
+        replay.End(moved, ended.Outcomes, findings, ended.Abilities);
         if (moved is not null || ended.Outcomes is not [.., var last] || !(last.IsInconclusive || last.WhyNot is null))
             return;
         TrialOutcome outcome = last.IsInconclusive
@@ -286,11 +313,18 @@ internal sealed class FuzzSearch(
         _entries.Add((new(Ledger.WholeMethod, outcome) { Trial = replay.Known[0].Id }, null));
     }
 
-    private FailureShrinker Record(EpisodeFailure failure, TriggerEvidence? known = null)
+    /// <summary>Records the failures of one test.</summary>
+    /// <param name="triggerOf">Returns the trigger of a failure that is the replay of an explained finding, and otherwise null.</param>
+    private List<FailureShrinker> Record(IEnumerable<EpisodeFailure> failures, Func<EpisodeFailure, TriggerEvidence?>? triggerOf = null)
     {
-        var finding = Triage.Add(failure, known);
-        _entries.Add((EntryOf(failure.Episodes[^1], new TrialOutcome.Failed(failure.Symptom, failure.Observed.Harm)), finding));
-        return finding;
+        var findings = failures.Select(failure => Triage.Add(failure, triggerOf?.Invoke(failure))).ToList();
+        foreach (var finding in findings)
+        {
+            finding.Companions.AddRange(findings.Except([finding]));
+            _entries.Add((EntryOf(finding.First.Episodes[^1], new TrialOutcome.Failed(finding.Symptom, finding.First.Observed.Harm)), finding));
+        }
+
+        return findings;
     }
 
     private void Record(EpisodeOutcome outcome, string trial)

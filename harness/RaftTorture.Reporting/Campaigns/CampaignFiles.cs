@@ -22,21 +22,24 @@ public static class CampaignFiles
     /// <summary>Returns each file's name and text. <c>results.json</c> comes last, because it marks the campaign as finished.</summary>
     /// <param name="trend">The campaigns of its trend file, up to this one; empty if it has none.</param>
     /// <param name="loadTest">See <see cref="CampaignPage.Render"/>.</param>
+    /// <param name="retestFlags">The flags with which <c>retest</c> finds the trend file.</param>
     public static IEnumerable<(string Name, string Text)> Of(
-        CampaignSummary outcome, IReadOnlyList<TrendPoint> trend, Func<string, RunRecord?>? loadTest = null)
+        CampaignSummary outcome, IReadOnlyList<TrendPoint> trend, Func<string, RunRecord?>? loadTest = null,
+        IReadOnlyList<string>? retestFlags = null)
     {
-        yield return (CampaignPage.FileName, CampaignPage.Render(outcome, trend, loadTest));
+        var news = outcome is ValidationSummary validation ? new ValidationNews(validation, trend, retestFlags) : null;
+        yield return (CampaignPage.FileName, news is null ? CampaignPage.Render(outcome, trend) : ValidationPage.Render(news, loadTest));
         if (outcome is { IsComplete: false } and not ValidationSummary)
             yield break;
-        var (trials, lives) = (CampaignTrials.Of(outcome), FindingLife.Of(trend));
+        var (trials, lives) = (CampaignTrials.Of(outcome, trend), FindingLife.Of(trend));
         foreach (var finding in outcome.Findings.Where(finding => finding.Shrunk is not null))
             yield return (ShrunkPlanOf(finding), finding.Shrunk!.Plan);
-        yield return ("junit.xml", JUnitXml.Render(outcome.Plan.Name, trials, []));
+        var changes = news?.Changes.Select(change => KeyValuePair.Create(change.Status, change.Text));
+        yield return ("junit.xml", JUnitXml.Render(outcome.Plan.Name, trials, changes ?? []));
         yield return ("results.sarif", SarifLog.Render(trials, outcome.Plan.Systems));
         if (lives.Count > 0)
             yield return (FindingLife.FileName, FindingLife.Json(lives));
-        yield return (RunExports.Summary,
-            outcome is ValidationSummary validation ? ValidationText.Markdown(validation, lives) : CampaignMarkdown.Render(outcome, lives));
+        yield return (RunExports.Summary, news is not null ? ValidationText.Markdown(news) : CampaignMarkdown.Render(outcome, lives));
         if (outcome.IsComplete)
             yield return (Results, CampaignJson.Render(outcome));
     }
@@ -80,7 +83,9 @@ public static class CampaignMarkdown
 /// <summary>The result of a campaign as test cases: one for each system, and one for each bug. Bugs of control systems are expected, and have none.</summary>
 public static class CampaignTrials
 {
-    public static IReadOnlyList<Trial> Of(CampaignSummary outcome) => outcome is ValidationSummary all ? ValidationText.TestCases(all) :
+    /// <inheritdoc cref="CampaignFiles.Of" path="/param[@name='trend']"/>
+    public static IReadOnlyList<Trial> Of(CampaignSummary outcome, IReadOnlyList<TrendPoint> trend) =>
+        outcome is ValidationSummary all ? ValidationText.TestCases(new(all, trend)) :
     [
         .. outcome.Systems.Select(system => OfSystem(system, outcome)),
         .. outcome.Findings.Where(finding => !finding.IsControl).Select(finding => OfFinding(finding, outcome)),

@@ -31,7 +31,9 @@ public static class CampaignJson
             validation is null ? null : [.. ValidationText.Tested(validation.Coverage).Select(e => $"{e.Method.Word()}: {e.Text}")],
             validation?.Gaps.Select(gap => new GapEntry(gap.Title, gap.Gain, gap.Names)).ToArray(),
             retests is [] ? null : retests,
-            validation is { IsRetest: false } ? TotalsOf(validation) : null);
+            validation is { IsRetest: false } ? TotalsOf(validation) : null,
+            outcome.Plan.Commit,
+            outcome.Plan.Baseline?.Version);
         return JsonSerializer.Serialize(document, Options) + "\n";
     }
 
@@ -65,11 +67,12 @@ public static class CampaignJson
         finding.Expected,
         finding.GroupedUnder,
         isValidation ? finding.Title : null,
-        finding.Trigger is { IsTested: true } tested ? [.. tested.Classes.Names()] : null);
+        finding.Trigger is { IsTested: true } tested ? [.. tested.Classes.Names()] : null,
+        finding.Baseline is { } compared ? new(compared.Status, compared.Basis) : null);
 
     private sealed record Document(
         string Name, Validity Validity, string Summary, string[] Reservations, SystemEntry[] Systems, MistakeEntry[] Mistakes,
-        string[]? Tested, GapEntry[]? Untested, RetestEntry[]? Retested, Totals? Totals);
+        string[]? Tested, GapEntry[]? Untested, RetestEntry[]? Retested, Totals? Totals, string? Commit, string? Baseline);
 
     private sealed record Totals(
         int RulesPassed, int RulesViolated, int FaultClasses, int FaultClassesCovered, int FaultClassesCoveredEarlier,
@@ -100,5 +103,8 @@ public static class CampaignJson
         string? Expected,
         string? LikelyFrom,
         string? Title,
-        string[]? Trigger);
+        string[]? Trigger,
+        BaselineEntry? Baseline);
+
+    private sealed record BaselineEntry(BaselineStatus Status, string Basis);
 }

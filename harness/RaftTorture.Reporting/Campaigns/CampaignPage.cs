@@ -16,7 +16,7 @@ public static class CampaignPage
     public static string Render(CampaignSummary outcome, IReadOnlyList<TrendPoint> trend, Func<string, RunRecord?>? loadTest = null)
     {
         if (outcome is ValidationSummary validation)
-            return ValidationPage.Render(validation, trend, loadTest);
+            return ValidationPage.Render(new(validation, trend), loadTest);
         var lives = FindingLife.Of(trend);
         var findings = FindingsSection.Render(outcome, lives);
         (string, string)[] links = [("#findings", "Findings"), ("#tested", "What was tested"), ("#trend", "Trend")];

@@ -2,7 +2,6 @@ using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Findings;
 using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
 
 namespace RaftTorture.Reporting.Campaigns;
 
@@ -28,6 +27,8 @@ internal static class EntryText
         var seen = finding.Example;
         if (finding.Expected is { } reason)
             yield return ("expected", reason);
+        else if (finding.Baseline is { Basis: var basis })
+            yield return ("baseline", $"{char.ToUpperInvariant(basis[0])}{basis[1..]}.");
         foreach (var test in FindingTitle.PassingTests(seen.Trigger))
             yield return ("passes", test);
         if (FindingAssumptions.DescribeExt4(seen.Trigger) is { } ext4)
@@ -45,50 +46,36 @@ internal static class EntryText
     public static string Details(Finding finding) => string.Join('\n', [
         .. finding.Example.Story.Select((sentence, n) => $"{n + 1}. {sentence}"),
         "", .. Notes(finding).Select(note => $"{note.Name}: {note.Text}"), $"seen by: {Places(finding)}",
-        $"repeat: {FindingText.CommandOf(finding)}",
+        $"repeat: {FindingText.PortableCommandOf(finding)}",
     ]);
 
     /// <summary>Describes a secondary finding of an entry in one paragraph.</summary>
     public static string AsSymptom(Finding finding) => $"{finding.Id}: {Title(finding)}. {finding.Example.Observation}";
 
-    /// <summary>Such as " [new]"; empty without a trend.</summary>
-    public static string Status(Finding finding, IReadOnlyList<FindingLife> lives) =>
-        finding.Expected is not null ? " [expected]"
-        : lives.FirstOrDefault(life => life.IsOf(finding)) is { } life ? $" [{life.Status}]"
-        : "";
-
     /// <summary>The one thing to do next, and its command if it has one; null if there is nothing to advise.</summary>
-    /// <param name="retestFlags">The flags with which <c>retest</c> finds the trend; null if there is no trend.</param>
-    public static (string Sentence, string? Command)? NextStep(ValidationSummary outcome, IEnumerable<string>? retestFlags)
+    public static (string Sentence, string? Command)? NextStep(ValidationNews news)
     {
-        var plan = outcome.Plan;
-        var flags = plan.RunFlags.Remove(Validation.StopFlag).Concat(retestFlags ?? []);
-        if (outcome.Findings.FirstOrDefault(finding => finding.Expected is null) is { } first)
+        var outcome = news.Outcome;
+        if (outcome.Findings.FirstOrDefault(finding => !finding.IsAccepted) is { } first)
         {
-            // The time was up before the first replay or during shrinking. A retest has enough time to finish them.
-            if (!outcome.IsRetest && retestFlags is not null && first.Case.Method == Method.Fuzz
-                && first.Example is { Trigger.IsTested: false, Rate: null or { Failed: > 0 } })
-            {
-                return ("The first finding is not fully shrunk. To finish that and confirm its trigger, run:",
-                    Command("retest", first.Id));
-            }
+            var retest = news.RetestCommand(first);
+            if (!first.IsBlamed)
+                return ("To see whether the undecided failure reproduces, run:", retest ?? FindingText.PortableCommandOf(first));
 
+            // The time was up before the first replay or during shrinking. A retest has enough time to finish them.
+            if (!outcome.IsRetest && retest is not null && first.Case.Method == Method.Fuzz
+                && first.Example is { Trigger.IsTested: false, Rate: null or { Failed: > 0 } })
+                return ("The first finding is not fully shrunk. To finish that and confirm its trigger, run:", retest);
             var name = outcome.IsRetest ? first.Id : outcome.Entries.Count > 1 ? "finding 1 first" : "this finding";
-            return retestFlags is null
-                ? ($"Fix {name}. To reproduce it, run:", FindingText.CommandOf(first))
-                : ($"Fix {name}. Then check the fix with:", Command("retest", first.Id));
+            return retest is null ? ($"Fix {name}. To reproduce it, run:", FindingText.PortableCommandOf(first))
+                : ($"Fix {name}. Then check the fix with:", retest);
         }
 
-        if (outcome.IsRetest)
-            return outcome.Validity == Validity.Valid ? ("A fixed bug may have hidden others. Look for them with:", Command("validate"))
-                : null;
-        return outcome.Validity == Validity.Valid
-            && outcome.Gaps.FirstOrDefault(gap => gap is { IsMajor: true, IsOfOperations: false, IsOfOptions: false }) is { } gap
-            ? (gap.Sentence!, null)
+        if (outcome.Validity != Validity.Valid)
+            return null;
+        return outcome.IsRetest ? ("A fixed bug may have hidden others. Look for them with:", news.Command("validate", needsRoot: false))
+            : outcome.Gaps.FirstOrDefault(gap => gap is { IsMajor: true, IsOfOperations: false, IsOfOptions: false }) is { } gap
+                ? (gap.Sentence!, null)
             : null;
-
-        string Command(string name, params string[] ids) =>
-            string.Join(
-                ' ', new[] { RepeatCommand.Installed, name, plan.Systems[0] }.Concat(ids).Concat(flags).Select(RepeatCommand.Quoted));
     }
 }

@@ -2,9 +2,11 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using RaftTorture.Campaigns;
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Results;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Markup;
+using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
@@ -109,20 +111,29 @@ public sealed record FindingLife(string System, string Signature, FindingTrend S
             $"| {MarkdownText.Of($"{life.System}: {life.What}")} | {life.Status} "
             + $"| {life.FirstSeen:yyyy-MM-dd} | {life.LastSeen:yyyy-MM-dd} | {life.Campaigns} |\n"));
 
-    /// <summary>An SVG badge: how many findings the latest campaign has, and how many of them are new or back.</summary>
-    public static string Badge(IReadOnlyList<FindingLife> lives)
+    /// <summary>An SVG badge: the verdict of the latest campaign, how many findings it has, and how many of them are new or back.</summary>
+    /// <param name="verdict">Null if it is not known. Any finding then counts as invalid.</param>
+    public static string Badge(IReadOnlyList<FindingLife> lives, Validity? verdict = null)
     {
         const string label = "raft-torture";
         var present = lives.Count(life => life.Stage < FindingTrend.NotTried);
         var (fresh, back) = (lives.Count(life => life.Stage == FindingTrend.New), lives.Count(life => life.Stage == FindingTrend.Back));
         var text = present == 0 ? "nothing found" : $"{present} found{(fresh > 0 ? $", {fresh} new" : "")}{(back > 0 ? $", {back} back" : "")}";
         text += lives.Count(life => life.Stage == FindingTrend.NotTried) is > 0 and var untried ? $", {untried} not tried" : "";
+        var colour = (verdict ?? (present == 0 ? Validity.Valid : Validity.Invalid)) switch
+        {
+            Validity.Valid => "#2e7d32",
+            Validity.Invalid => "#c62828",
+            _ => "#946200",
+        };
+        text = verdict is not { } known ? text
+            : $"{VerdictWords.Word(known)}, {(known == Validity.Valid && present > 0 ? $"{present} open" : text)}";
         var (left, right) = (WidthOf(label), WidthOf(text));
         return Html.Of(
             $"""
             <svg xmlns="http://www.w3.org/2000/svg" width="{left + right}" height="20" font-family="Verdana, sans-serif" font-size="11" fill="#fff" text-anchor="middle">
             <title>{label}: {text}</title>
-            <path fill="#555" d="M0 0h{left}v20H0z"/><path fill="{(present == 0 ? "#2e7d32" : "#c62828")}" d="M{left} 0h{right}v20h-{right}z"/>
+            <path fill="#555" d="M0 0h{left}v20H0z"/><path fill="{colour}" d="M{left} 0h{right}v20h-{right}z"/>
             <text x="{left / 2}" y="14">{label}</text><text x="{left + (right / 2)}" y="14">{text}</text>
             </svg>
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using RaftTorture.Campaigns;
+using RaftTorture.Checking.Checkers;
 
 namespace RaftTorture.Reporting.Campaigns;
 
@@ -41,6 +42,22 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Tried { get; init; }
 
+    /// <summary>The verdict; null in lines of earlier versions.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Validity? Validity { get; init; }
+
+    /// <inheritdoc cref="CampaignPlan.Commit"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Commit { get; init; }
+
+    /// <inheritdoc cref="CampaignPlan.Baseline"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Baseline? Baseline { get; init; }
+
+    /// <summary>The rules, activities, operation tests and other methods that passed a test in a validation; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? PassedTests { get; init; }
+
     /// <inheritdoc cref="CampaignPlan.ClassAges"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, IReadOnlyDictionary<string, int>>? ClassAges { get; init; }
@@ -58,6 +75,7 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
         var point = new TrendPoint(now, outcome.Plan.Name, [.. outcome.Systems.Where(each => each.Played > 0).Select(SystemTrendPoint.Of)])
         {
             Findings = [.. findings.Select(finding => new CampaignFinding(finding.SystemName, finding.Id))],
+            Validity = outcome.Validity,
             FirstSeed = outcome.Plan.FirstSeed,
             NextSeed = outcome.Plan.IsRetest ? null : outcome.Cases.Where(e => e.Result is not null).Max(e => (long?)e.Case.Seed + 1),
             Replays = [.. findings.Select(finding => KnownFinding.Create(finding, outcome))],
@@ -72,6 +90,9 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
         {
             Tried = validation.IsRetest ? null : TriedTests.After(validation),
             ClassAges = validation.IsRetest ? null : validation.Coverage.FaultClasses.Next(),
+            Commit = validation.Plan.Commit,
+            Baseline = validation.Verdict.Baseline?.Next,
+            PassedTests = validation.IsRetest ? null : [.. validation.Ledger.PassedTests],
             Passed = [.. replayed.Where(each => each is { Count: > 0, Id: null }).Select(each => each.Finding)],
             Merged = [],
             Renamed = renamed is [] ? null : [.. renamed.Select(each => new RenamedFinding(each.Finding, each.Id!))],

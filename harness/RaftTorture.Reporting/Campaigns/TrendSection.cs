@@ -47,17 +47,22 @@ internal static class TrendSection
     private static Html Bar(TrendPoint campaign, int most) => Html.Of(
         $"""<i style="height:{100L * RunsOf(campaign) / Math.Max(1, most)}%" title="{campaign.Time}: {RunsOf(campaign):#,0} runs"></i>""");
 
+    /// <summary>The rule, the activity or the method that replays a finding; null if that is not known.</summary>
+    private static string? TestOf(FindingLife life, TrendPoint[] shown) =>
+        shown.SelectMany(campaign => campaign.Replays).LastOrDefault(known => known.Signature == life.Signature)?.Test;
+
     private static Html Row(FindingLife life, TrendPoint[] shown) => Html.Of(
         $"""
         <span>{FindingLife.TitleOf(life.Signature)} <small>{life.System}</small></span>
-        <div>{shown.Select(campaign => Cell(life, campaign))}</div>
+        <div>{shown.Select(campaign => Cell(life, campaign, TestOf(life, shown)))}</div>
 
         """);
 
-    private static Html Cell(FindingLife life, TrendPoint campaign) =>
+    private static Html Cell(FindingLife life, TrendPoint campaign, string? test) =>
         campaign.Findings?.Contains(new(life.System, life.Signature)) is true
             ? Html.Of($"""<i class="found" title="{campaign.Time}: found">✗</i>""")
-            : campaign.Systems.Any(system => system.Name == life.System) && campaign.PassesOf(new(life.System, life.Signature), 1) > 0
+            : campaign.Systems.Any(system => system.Name == life.System)
+                && (campaign.PassesOf(new(life.System, life.Signature), 1) > 0 || campaign.PassedTests?.Contains(test) is true)
             ? Html.Of($"""<i class="absent" title="{campaign.Time}: not found"></i>""")
             : Html.Of($"""<i class="skipped" title="{campaign.Time}: not tested"></i>""");
 }

@@ -1,42 +1,53 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Findings;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Summaries;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Campaigns;
 
-/// <summary><c>report.html</c> of a validation. The first finding is open, and each other entry and method is folded.</summary>
+/// <summary><c>report.html</c> of a validation. It opens with what has changed and a picture of the tests. The rest is folded.</summary>
 internal static class ValidationPage
 {
+    /// <summary>A longer log is folded, so that it does not push the command off the screen.</summary>
+    private const int MaxOpenLogLines = 3;
+
     /// <inheritdoc cref="CampaignPage.Render"/>
-    public static string Render(ValidationSummary outcome, IReadOnlyList<TrendPoint> trend, Func<string, RunRecord?>? loadTest)
+    public static string Render(ValidationNews news, Func<string, RunRecord?>? loadTest)
     {
-        var (validity, plan, lives) = (outcome.Validity, outcome.Plan, FindingLife.Of(trend));
-        var notes = outcome.IsComplete ? ValidationText.Undecided(outcome)
+        var (outcome, trend, lives) = (news.Outcome, news.Trend, news.Lives);
+        var (validity, plan) = (outcome.Validity, outcome.Plan);
+        var reasons = outcome.IsComplete ? ValidationText.Undecided(outcome).Except(news.Changes.Select(change => change.Text))
             : ["This report is incomplete. Unless the command is still running, run it again to resume."];
-        var shard = outcome.Shard == Shard.Whole ? "" : $" · shard {outcome.Shard}";
         var (command, budget) = outcome.IsRetest ? ("retest", "retest")
             : ("validate", $"{plan.BudgetMinutes} min from seed {plan.FirstSeed}");
-        var time = trend is [.., var last] ? $" · {last.Time}" : "";
-        Html[] entries = [.. outcome.Entries.Select((entry, n) => Entry(n + 1, entry, lives, loadTest))];
+        string?[] facts =
+        [
+            plan.Systems[0], plan.Commit is { } commit ? ValidationNews.Short(commit) : null,
+            plan.Baseline is { } baseline ? $"baseline {baseline.Version}" : null, budget,
+            outcome.Shard == Shard.Whole ? null : $"shard {outcome.Shard}", trend is [.., var last] ? last.Time : null,
+        ];
+        Html[] entries = [.. outcome.Entries.Select((entry, n) => Entry(n + 1, entry, news, loadTest))];
         return PageTemplate.Overview($"{VerdictWords.Symbol(validity)} {plan.Systems[0]} · {command}", [], Html.Of(
             $"""
             <div class="answer">
             <header class="verdict {VerdictWords.Word(validity)}">
-              <p class="eyebrow">{plan.Systems[0]} · {budget}{shard}{time}</p>
+              <p class="eyebrow">{string.Join(" · ", facts.OfType<string>())}</p>
               <h1><span class="symbol" aria-hidden="true">{VerdictWords.Symbol(validity)}</span> {VerdictWords.Word(validity)}</h1>
               <p class="sentence">{outcome.Summary}</p>
-              {notes.Select(line => Html.Of($"<p class=\"moment\">{line}</p>"))}
+              {news.Changes.Select(change => Changed(change, outcome))}
+              {(news.BaselineNote is { } note ? Html.Of($"<p class=\"hint\">{note}</p>") : Html.Empty)}
             </header>
+            {new CoveragePicture(news).Render()}
             {Section("Target check", Listing(outcome.Coverage.CheckLines))}
             {Section("Retest", [.. outcome.Retests.Where(_ => outcome.IsRetest).Select(Retested)])}
             {Section(ValidationText.FindingsHeading(outcome), entries)}
-            {Section("Next step", NextStep(outcome, hasTrend: trend.Count > 0))}
+            {Section("Next step", Step(EntryText.NextStep(news)))}
+            {Section(ValidationText.UnknownHeading, [.. reasons.Select(Line)])}
             {ValidationText.Remarks(outcome, lives).Select(each => Section(each.Heading, [.. each.Lines.Select(Line)]))}
             {(ValidationText.ToExpect(outcome) is { } yaml ? ToExpect(yaml) : Html.Empty)}
             {Section("Tested", [.. ValidationText.Tested(outcome.Coverage).Select(each => Tested(outcome, each.Method, each.Text))])}
@@ -45,6 +56,16 @@ internal static class ValidationPage
             </div>
             """));
     }
+
+    private static Html Changed(Change change, ValidationSummary outcome) => Html.Of(
+        $"""
+        <p class="change">{Status(change.Status)} {(outcome.Findings.FirstOrDefault(each => each.Id == change.Id) is { } finding
+            ? Html.Of($"<a href=\"#{CoveragePicture.AnchorOf(finding)}\">{change.Text}</a>")
+            : Html.Of($"{change.Text}"))}</p>
+
+        """);
+
+    private static Html Status(string status) => Html.Of($"<span class=\"status {status.Replace(' ', '-')}\">{status}</span>");
 
     private static Html Section(string heading, Html[] parts) =>
         parts.Length == 0 ? Html.Empty : Html.Of($"<section><h2>{heading}</h2>\n{parts}</section>\n");
@@ -70,22 +91,24 @@ internal static class ValidationPage
         {result.Title} <small>{result.Finding.Signature}</small><br><span class="muted">{result.Evidence}</span></p>
         """);
 
-    private static Html[] NextStep(ValidationSummary outcome, bool hasTrend) => EntryText.NextStep(outcome, hasTrend ? [] : null) switch
+    private static Html[] Step((string Sentence, string? Command)? step) => step switch
     {
         (var sentence, { } command) => [Line(sentence), Html.Of($"<pre class=\"command\" tabindex=\"0\"><code>{command}</code></pre>")],
         (var sentence, _) => [Line(sentence)],
         null => [],
     };
 
-    private static Html Entry(
-        int number, IReadOnlyList<Finding> entry, IReadOnlyList<FindingLife> lives, Func<string, RunRecord?>? loadTest)
+    private static Html Log(IReadOnlyList<string> lines) => Html.Concat(Listing([.. lines.Select(LoggedError.Readable)])) is var listing
+        && lines.Count > MaxOpenLogLines ? Fold(Html.Of($"The last {lines.Count} lines of its log"), listing) : listing;
+
+    private static Html Entry(int number, IReadOnlyList<Finding> entry, ValidationNews news, Func<string, RunRecord?>? loadTest)
     {
         var symptoms = entry.Count == 1 ? Html.Empty : Html.Of(
             $"""
             <p class="hint">These may be the same bug. They share its trigger, symptom or test, or follow from its rule:</p>
-            {entry.Skip(1).Select(finding => RenderFinding(number: null, finding, lives, Timeline(finding, loadTest), Html.Empty, 0))}
+            {entry.Skip(1).Select(finding => RenderFinding(number: null, [finding], news, Timeline(finding, loadTest), Html.Empty))}
             """);
-        return RenderFinding(number, entry[0], lives, Timeline(entry[0], loadTest), symptoms, entry.Count - 1);
+        return RenderFinding(number, entry, news, Timeline(entry[0], loadTest), symptoms);
     }
 
     /// <summary>The sequence diagram of a lockstep test whose files still exist, and otherwise only the sentences.</summary>
@@ -95,13 +118,10 @@ internal static class ValidationPage
             ? StorySection.RenderFinding(test, finding.Sentence)
             : Html.Of($"<ol>{finding.Example.Story.Select(sentence => Html.Of($"<li>{sentence}</li>"))}</ol>");
 
-    private static Html RenderFinding(
-        int? number, Finding finding, IReadOnlyList<FindingLife> lives, Html timeline, Html symptoms, int symptomCount)
+    private static Html RenderFinding(int? number, IReadOnlyList<Finding> entry, ValidationNews news, Html timeline, Html symptoms)
     {
+        var (finding, symptomCount, status) = (entry[0], entry.Count - 1, Status(news.StatusOf(entry)));
         var (seen, all) = (finding.Example, finding.Occurrences);
-        var status = finding.Expected is not null ? Html.Of($"<span class=\"status\">expected</span>")
-            : lives.FirstOrDefault(life => life.IsOf(finding)) is { } life ? FindingsSection.Status(life)
-            : Html.Empty;
         var methods = string.Join(", ", all.Select(each => each.Case.Method!.Value).Distinct().Order().Select(Validation.Word));
         var places =
             from each in all.DistinctBy(each => each.Seen.Where)
@@ -114,18 +134,20 @@ internal static class ValidationPage
         var title = $"{(number is null ? "" : $"{number}. ")}{EntryText.Title(finding)}";
         return Fold(Html.Of($"{status} <b class=\"invalid\">{title}</b> {about}"), Html.Of(
             $"""
+            <span id="{CoveragePicture.AnchorOf(finding)}"></span>
             {timeline}
-            {Listing(seen.Log)}
+            {Log(seen.Log)}
             {EntryText.Notes(finding).Select(note => Html.Of($"<p><b>{note.Name}</b> {note.Text}</p>"))}
             {(seen.Cause.Rule == "" || seen.Guess is not null ? Html.Empty : Html.Of($"<p>The rule: {seen.Cause.Rule}</p>"))}
             {(finding.Shrunk is { } story ? Html.Of($"<p>Shrunk to {story.Size}{FindingText.Remarks(story)}.</p>") : Html.Empty)}
             <p class="hint">To reproduce it{(finding.Shrunk is null ? "" : ", in the directory of this page")}:</p>
-            <pre class="command" tabindex="0"><code>{FindingText.CommandOf(finding)}</code></pre>
+            <pre class="command" tabindex="0"><code>{FindingText.PortableCommandOf(finding)}</code></pre>
+            {Step(news.Since(finding))}
             <p class="hint">To report it, paste {Link(FindingMarkdown.Folder, "its Markdown", $"{finding.Id}.md")} into an issue.</p>
             <p class="hint">Diagrams, histories and logs:</p>
             <ul>{places}</ul>
             {symptoms}
-            """), isOpen: number == 1 && finding.Expected is null);
+            """), isOpen: number == 1 && !finding.IsAccepted);
     }
 
     private static Html Tested(ValidationSummary outcome, Method method, string text)
@@ -136,51 +158,24 @@ internal static class ValidationPage
             let name = each.Case.Operation ?? $"seed {each.Case.Seed}"
             select Link(each.Result!.Directory!, $"{VerdictWords.Symbol(each.Result.Validity)} {name}");
         var items = method == Method.Rules ? outcome.Coverage.Rules
+            : method == Method.Fuzz ? outcome.Coverage.Activities
             : method == Method.Operations ? outcome.Coverage.Operations
             : outcome.Coverage.CrashPoints;
-        var table = method switch
-        {
-            Method.Fuzz => Matrix(outcome.Coverage.Activities),
-            Method.Run => TestedSituations.Sum(outcome.Coverage.Situations).Render(namesOtherRules: false),
-            _ => Html.Of($"<table class=\"rules\"><tbody>{items.Select(Row)}</tbody></table>"),
-        };
+        var table = method == Method.Run ? TestedSituations.Sum(outcome.Coverage.Situations).Render(namesOtherRules: false)
+            : Html.Of($"<table class=\"rules\"><tbody>{items.Select(Row)}</tbody></table>");
         return Fold(Html.Of($"<b class=\"method\">{method.Word()}</b> {text}"), Html.Of($"{table}<p class=\"moment-links\">{reports}</p>"));
     }
 
-    private static Html Row(TestedItem item) => Html.Of($"<tr><th scope=\"row\">{item.Name}</th>{Result(item)}<td>{item.Why}</td></tr>\n");
+    private static Html Row(TestedItem item) => Html.Of(
+        $"""
+        <tr id="{CoveragePicture.AnchorOf(item.Name)}"><th scope="row">{item.Name}</th>{Result(item)}
+        <td>{item.Why}{(item.Coverage is { All: > 0 } classes ? $"; {classes}" : "")}</td></tr>
+
+        """);
 
     private static Html Result(TestedItem item) => item is { HasWarning: true, Validity: Validity.Valid }
         ? Html.Of($"<td class=\"unknown\">!</td>")
         : Html.Of($"<td class=\"{VerdictWords.Word(item.Validity)}\">{VerdictWords.Symbol(item.Validity)}</td>");
-
-    private static Html Matrix(IReadOnlyList<TestedItem> activities)
-    {
-        var tried = activities.Where(item => item.Validity != Validity.Unknown).ToList();
-        var accidents = FuzzFault.All.Select(each => each.Name).Intersect(tried.SelectMany(item => item.Accidents.Keys)).ToList();
-        return Html.Of(
-            $"""
-            <div class="scroll" tabindex="0" role="region" aria-label="Activities by faults"><table class="hits">
-              <thead><tr><td></td><td></td>{accidents.Select(name => Html.Of($"<th scope=\"col\"><span>{name}</span></th>"))}</tr></thead>
-              <tbody>{tried.Select(Hits)}</tbody>
-            </table></div>
-            <p class="hint">Each cell counts the confirmed injections of a fault in an activity. Empty cells do not apply.</p>
-            """);
-
-        Html Hits(TestedItem item) =>
-            Html.Of($"<tr><th scope=\"row\">{item.Name}</th>{Share(item)}{accidents.Select(e => Cell(item, e))}</tr>\n");
-
-        // A check mark would read as complete, also after a few of the classes. Earlier versions have counted single faults.
-        static Html Share(TestedItem item)
-        {
-            var (done, all) = item.Coverage is { } classes ? (classes.All - classes.Open, classes.All) : (item.Tried.Count, item.Pairs);
-            return item.Validity == Validity.Valid && done < all
-                ? Html.Of($"<td class=\"muted\">{ValidationText.Percent(done, all)}&nbsp;%</td>")
-                : Result(item);
-        }
-
-        static Html Cell(TestedItem item, string accident) =>
-            item.Accidents.TryGetValue(accident, out var hits) ? Html.Of($"<td>{hits}</td>") : Html.Of($"<td></td>");
-    }
 
     private static Html[] Gaps(ValidationSummary outcome)
     {

@@ -9,33 +9,34 @@ using static RaftTorture.Reporting.Terminal.ConsoleSummary;
 
 namespace RaftTorture.Reporting.Campaigns;
 
-/// <summary>The result of a validation or a retest on the terminal. It begins with the findings and the next step.</summary>
+/// <summary>The result of a validation or a retest on the terminal. It begins with what has changed, and the next step.</summary>
 public static class ValidationTerminal
 {
     /// <summary>The number of entries that show their whole timeline. The others show only its last sentence.</summary>
     private const int MaxTimelines = 3;
 
     /// <param name="directory">The campaign's directory, as the user can type it.</param>
-    /// <param name="retestFlags">The flags with which <c>retest</c> finds the trend; null if there is no trend.</param>
-    public static void Write(
-        IAnsiConsole console, ValidationSummary outcome, IReadOnlyList<FindingLife> lives, string directory,
-        IReadOnlyList<string>? retestFlags = null)
+    public static void Write(IAnsiConsole console, ValidationNews news, string directory)
     {
-        var (validity, entries, next) = (outcome.Validity, outcome.DetailedEntries, EntryText.NextStep(outcome, retestFlags));
+        var (outcome, lives, next) = (news.Outcome, news.Lives, EntryText.NextStep(news));
+        var (validity, entries) = (outcome.Validity, outcome.DetailedEntries);
+        WriteSection(console, ValidationNews.Heading, [
+            .. news.Changes.Select(change => (change.Status, change.Text)), .. new[] { news.BaselineNote }.OfType<string>().Select(e => ("", e)),
+        ]);
         if (outcome.Coverage.CheckLines is not [])
             WriteHeading(console, "Target check");
         foreach (var line in outcome.Coverage.CheckLines)
             console.Profile.Out.Writer.WriteLine(VisibleText.Of(line));
         if (outcome.IsRetest)
             WriteRetests(console, outcome.Retests);
-        var listHeading = outcome.IsRetest ? "Findings with a new id" : ValidationText.FindingsHeading(outcome);
-        WriteSection(console, listHeading, entries.Select((entry, n) =>
-            ($"{n + 1}.", $"{EntryText.Title(entry[0])}{EntryText.Status(entry[0], lives)}")));
-        WriteSection(console, ValidationText.UnknownHeading, ValidationText.Undecided(outcome).Select(line => ("-", line)));
+        WriteSection(console, "Findings with a new id", entries.Where(_ => outcome.IsRetest).Select((e, n) => ($"{n + 1}.", EntryText.Title(e[0]))));
         WriteNextStep(console, next);
         foreach (var (n, entry) in entries.Index())
-            WriteEntry(console, n + 1, entry, directory);
+            WriteEntry(console, n + 1, entry, news, directory);
 
+        // The top has them too, unless they were too many or too long.
+        var reasons = ValidationText.Undecided(outcome).Except(news.Changes.Select(change => change.Text));
+        WriteSection(console, ValidationText.UnknownHeading, reasons.Select(line => ("-", line)));
         foreach (var (heading, remarks) in ValidationText.Remarks(outcome, lives))
             WriteSection(console, heading, remarks.Select(line => ("-", line)));
         if (ValidationText.ToExpect(outcome) is { } lines)
@@ -79,12 +80,12 @@ public static class ValidationTerminal
             console.Profile.Out.Writer.WriteLine($"     {VisibleText.Of(command)}"); // A wrapped line could not be pasted.
     }
 
-    private static void WriteEntry(IAnsiConsole console, int number, IReadOnlyList<Finding> entry, string directory)
+    private static void WriteEntry(IAnsiConsole console, int number, IReadOnlyList<Finding> entry, ValidationNews news, string directory)
     {
         var (finding, story) = (entry[0], entry[0].Example.Story);
-        var style = StyleOf(finding.Expected is null ? Validity.Invalid : Validity.Unknown);
-        console.Write(new Text($"\n✗ {number}. {EntryText.Title(finding)}\n", style));
-        if (number <= MaxTimelines && finding.Expected is null)
+        var style = StyleOf(finding.IsBlamed ? Validity.Invalid : Validity.Unknown);
+        console.Write(new Text($"\n✗ {number}. {EntryText.Title(finding)} [{news.StatusOf(entry)}]\n", style));
+        if (number <= MaxTimelines && !finding.IsAccepted)
             RulesSummary.WriteStory(console, story);
         else
             WriteRows(console, [("…", story[^1])]);
@@ -93,7 +94,12 @@ public static class ValidationTerminal
                 .Select(e => ("also", EntryText.AsSymptom(e))),
         ]);
         WriteFact(console, "markdown", Path.Combine(directory, FindingMarkdown.PathOf(finding.Id)));
-        WriteFact(console, "repeat", FindingText.CommandOf(finding, directory));
+        WriteFact(console, "repeat", FindingText.PortableCommandOf(finding, directory));
+        if (news.Since(finding) is not var (sentence, command))
+            return;
+        WriteRows(console, [("since", sentence)]);
+        if (command is not null)
+            WriteFact(console, "bisect", command);
     }
 
     /// <summary>The advice on the budget, the untested operations and options, and the first other gap. The page has the rest.</summary>

@@ -4,6 +4,7 @@ using System.Text.Json;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Exports;
+using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using static RaftTorture.Campaigns.English;
 
@@ -14,7 +15,7 @@ namespace RaftTorture.Reporting.Campaigns;
 /// </summary>
 public static class ValidationText
 {
-    private const string Interruption = "It was interrupted. Run the same command again to resume.";
+    internal const string Interruption = "It was interrupted. Run the same command again to resume.";
 
     internal const string ExpectHeading = "To accept these findings until they are fixed, add this to the target file";
 
@@ -74,41 +75,52 @@ public static class ValidationText
         static string Also(int count, string what) => count > 0 ? $", {count} {what}" : "";
     }
 
-    /// <summary><c>summary.md</c>.</summary>
-    public static string Markdown(ValidationSummary outcome, IReadOnlyList<FindingLife> lives)
+    /// <summary><c>summary.md</c>. Only the verdict and what has changed are not folded.</summary>
+    public static string Markdown(ValidationNews news)
     {
+        var outcome = news.Outcome;
+        var commit = outcome.Plan.Commit is { } hash ? $" at {ValidationNews.Short(hash)}" : "";
         var text = new StringBuilder($"### {VerdictWords.Symbol(outcome.Validity)} {VerdictWords.Word(outcome.Validity)}: ")
-            .Append($"{MarkdownText.Of(outcome.Plan.Systems[0])}\n\n{MarkdownText.Of(outcome.Summary)}\n");
-        if (outcome.Coverage.CheckLines is [_, ..] steps)
-            text.Append($"\n{MarkdownText.Fenced("", string.Join('\n', steps))}");
-        Section("Retest", outcome.IsRetest ? outcome.Retests.Select(e => e.Sentence) : []);
+            .Append($"{MarkdownText.Of(outcome.Plan.Systems[0] + commit)}\n\n{MarkdownText.Of(outcome.Summary)}\n");
+        text.AppendJoin("", news.Changes.Select((each, n) => $"{(n == 0 ? "\n" : "")}- **{each.Status}:** {MarkdownText.Of(each.Text)}\n"));
+        text.Append(List(outcome.IsRetest ? outcome.Retests.Select(each => each.Sentence) : []));
+        text.Append(news.BaselineNote is { } note ? $"\n{MarkdownText.Of(note)}\n" : "");
+        Fold("Target check", outcome.Coverage.CheckLines is [_, ..] steps ? $"\n{MarkdownText.Fenced("", string.Join('\n', steps))}" : "");
         foreach (var entry in outcome.DetailedEntries)
-        {
-            var symptoms = entry.Skip(1).Select(finding => $"\nalso: {EntryText.AsSymptom(finding)}");
-            text.Append($"\n#### ✗ {MarkdownText.Of(EntryText.Title(entry[0]) + EntryText.Status(entry[0], lives))}\n\n")
-                .Append(MarkdownText.Fenced("", EntryText.Details(entry[0]) + string.Concat(symptoms)));
-        }
-
-        foreach (var (heading, lines) in Remarks(outcome, lives))
-            Section(heading, lines);
-        if (ToExpect(outcome) is { } yaml)
-            text.Append($"\n**{ExpectHeading}**\n\n{MarkdownText.Fenced("yaml", string.Join('\n', yaml))}");
-        Section("Tested", Tested(outcome.Coverage).Select(each => $"{each.Method.Word()}: {each.Text}"));
-        Section(GapsHeading, GapLines(outcome));
-        Section(UnknownHeading, outcome.IsComplete ? Undecided(outcome) : [Interruption]);
+            Fold($"{news.StatusOf(entry)}: {EntryText.Title(entry[0])}", Details(entry));
+        Fold(UnknownHeading, List(outcome.IsComplete ? Undecided(outcome) : [Interruption]));
+        foreach (var (heading, lines) in Remarks(outcome, news.Lives))
+            Fold(heading, List(lines));
+        Fold(ExpectHeading, ToExpect(outcome) is { } yaml ? $"\n{MarkdownText.Fenced("yaml", string.Join('\n', yaml))}" : "");
+        Fold("Tested", List(Tested(outcome.Coverage).Select(each => $"{each.Method.Word()}: {each.Text}")));
+        Fold(GapsHeading, List(GapLines(outcome)));
         return text.ToString();
 
-        void Section(string heading, IEnumerable<string> items) =>
-            text.AppendJoin("", items.Select((item, n) => $"{(n == 0 ? $"\n**{heading}**\n\n" : "")}- {MarkdownText.Of(item)}\n"));
+        // Within HTML, GitHub links a mention or an issue number unless it is in a code element. Only titles quote a node.
+        void Fold(string heading, string content) => text.Append(content == "" ? "" : $"\n<details><summary>{(heading.AsSpan().ContainsAny('@', '#')
+            ? Html.Of($"<code>{heading}</code>") : Html.Of($"{heading}"))}</summary>\n{content}\n</details>\n");
+
+        static string List(IEnumerable<string> items) => string.Concat(items.Select((e, n) => $"{(n == 0 ? "\n" : "")}- {MarkdownText.Of(e)}\n"));
+
+        string Details(IReadOnlyList<Finding> entry)
+        {
+            var symptoms = entry.Skip(1).Select(finding => $"\nalso: {EntryText.AsSymptom(finding)}");
+            return $"\n{MarkdownText.Fenced("", EntryText.Details(entry[0]) + string.Concat(symptoms))}"
+                + (news.RetestCommand(entry[0]) is { } retest ? Step(("To replay it, or to check a fix, run:", retest)) : "")
+                + (news.Since(entry[0]) is { } since ? Step(since) : "");
+        }
+
+        static string Step((string Sentence, string? Command) step) =>
+            $"\n{MarkdownText.Of(step.Sentence)}\n{(step.Command is null ? "" : $"\n{MarkdownText.Fenced("sh", step.Command)}")}";
     }
 
     /// <summary>
     /// Returns a failure for each finding, and an error for each reason why the verdict is unknown. Tests that failed with a finding are
     /// not listed again.
     /// </summary>
-    internal static IReadOnlyList<Trial> TestCases(ValidationSummary outcome)
+    internal static IReadOnlyList<Trial> TestCases(ValidationNews news)
     {
-        var (coverage, name) = (outcome.Coverage, outcome.Plan.Name);
+        var (outcome, coverage, name) = (news.Outcome, news.Outcome.Coverage, news.Outcome.Plan.Name);
         (Method Method, IReadOnlyList<TestedItem> Items)[] items =
         [
             (Method.Rules, coverage.Rules), (Method.Fuzz, coverage.Activities), (Method.Points, coverage.CrashPoints),
@@ -116,13 +128,15 @@ public static class ValidationText
         ];
         return
         [
-            .. outcome.Findings.Select(finding => new Trial(
-                name, finding.Id, finding.Expected is null ? Validity.Invalid : Validity.Unknown, finding.Id, EntryText.Title(finding))
+            .. outcome.Entries.SelectMany(entry => entry, (entry, finding) => new Trial(
+                name, finding.Id, finding.IsBlamed ? Validity.Invalid : Validity.Unknown, finding.Id,
+                $"{news.StatusOf(entry)}: {EntryText.Title(finding)}")
             {
-                IsSkipped = finding.Expected is not null,
+                IsSkipped = !finding.IsBlamed,
                 Details = EntryText.Details(finding),
                 File = $"{finding.Directory}/{finding.Example.Report.Replace(CampaignPage.FileName, "history.jsonl")}",
             }),
+            .. news.Changes.Where(change => change.Status == "fixed").Select(change => Create(name, change.Id!, Validity.Valid, $"{change}")),
             .. outcome.Retests.Where(result => outcome.IsRetest && result.Status == RetestStatus.Fixed)
                 .Select(result => Create(name, result.Finding.Signature, Validity.Valid, result.Evidence)),
             .. (!outcome.IsComplete ? [Interruption] : outcome.IsRetest && outcome.Verdict.HasUnexpected ? [] : outcome.Reservations)
@@ -158,9 +172,6 @@ public static class ValidationText
                 ? text
                 : JsonSerializer.Serialize(text, QuotedYaml);
     }
-
-    /// <summary>Formats a percentage. It rounds down, so that a part never reads as 100, but never rounds to 0.</summary>
-    internal static string Percent(int part, int all) => part > 0 && 100 * part < all ? "under 1" : $"{100 * part / all}";
 
     internal static string FindingsHeading(ValidationSummary outcome) =>
         outcome.Entries.Count > 1 ? "Findings, in the order to fix them" : "Finding";

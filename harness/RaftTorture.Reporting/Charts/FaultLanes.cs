@@ -1,7 +1,9 @@
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Charts;
@@ -31,16 +33,19 @@ public static class FaultLanes
         return summary.Record.Leaders.IsEmpty ? Html.Empty : Lane("leader", reigns);
     }
 
-    /// <summary>The times in which several nodes claimed to lead.</summary>
+    /// <summary>The times in which several nodes claimed to lead. That is correct if their terms differ, and the label then says so.</summary>
     private static Html RivalsLane(RunSummary summary, TimeAxis time)
     {
-        var claims = summary.Record.Claims;
+        var (claims, parts) = (summary.Record.Claims, summary.Record.Verdict.Parts);
+        var doTermsDiffer = summary.Record.Statuses.Any(status => status.Term > 0)
+            && parts.Any(part => part is { Checker: StatusVerdict.Name, Validity: Validity.Valid });
+        var claim = doTermsDiffer ? "claim to lead, each in another term" : "claim to lead";
         long[] ends = [.. claims.Skip(1).Select(next => next.TimeNs), summary.EndNs];
         var bars = claims.Zip(ends, (now, endNs) => (now.Nodes, now.TimeNs, endNs))
             .Where(period => period.Nodes.Length > 1)
-            .Select(period => Mark("rivals", period.TimeNs, period.endNs, $"{FaultWords.Listed([.. period.Nodes])} claim to lead", time))
+            .Select(period => Mark("rivals", period.TimeNs, period.endNs, $"{FaultWords.Listed([.. period.Nodes])} {claim}", time))
             .ToArray();
-        return bars.Length == 0 ? Html.Empty : Lane("2 leaders", bars);
+        return bars.Length == 0 ? Html.Empty : Lane(doTermsDiffer ? "old leader" : "2 leaders", bars);
     }
 
     /// <summary>The moment of the headline, and the first violation of each other key.</summary>

@@ -70,7 +70,8 @@ public static class RunMarkdown
             return $"\n\n{IncidentViews.Markdown(first)}";
         if (record.Verdict.Validity != Validity.Valid || TestedSituations.Create(record) is not { IsEmpty: false } tested)
             return "";
-        var lines = tested.Lines().Select(line => $"\n- {line.Name}: {MarkdownText.Of(line.Text)}");
+        // A line without a name continues the one before it.
+        var lines = tested.Lines().Select(line => $"\n{(line.Name == "" ? "  -" : $"- {line.Name}:")} {MarkdownText.Of(line.Text)}");
         var noCrash = TestedSituations.HadNoCrash(record) ? $" {TestedSituations.NoCrash}" : "";
         return $"\n\nThe run {tested.Sentence()}.{noCrash}\n{string.Concat(lines)}";
     }

@@ -17,6 +17,9 @@ public static class RepeatCommand
     /// <summary>The installed program.</summary>
     public const string Installed = "raft-torture";
 
+    /// <summary>Runs a command as root if it needs that. sudo replaces PATH, so it would not find the program by itself.</summary>
+    public static string WithRoot(string command, bool needsRoot) => needsRoot ? $"sudo env \"PATH=$PATH\" {command}" : command;
+
     public static string For(RunRecord record) =>
         record.Environment.FirstOrDefault(entry => entry.Key == EnvironmentName).Value ?? For(record.Plan, FromSources);
 

@@ -33,12 +33,16 @@ internal static class RunOverview
     private static string Faults(RunSummary summary)
     {
         var receipts = summary.Record.Receipts;
-        var counts = receipts.Where(receipt => receipt is { IsHeal: false, Confirmed: true }).CountBy(receipt => receipt.Kind);
-        var confirmed = string.Join(", ", counts.Select(each => Count(each.Value, each.Key)).DefaultIfEmpty("none"));
+        var counts = receipts.Where(receipt => receipt is { IsHeal: false, Confirmed: true })
+            .CountBy(receipt => (receipt.Kind, IsShutdown: receipt.F == Fault.Shutdown.Name))
+            .Select(each => each.Key.IsShutdown ? English.Count(each.Value, "graceful shutdown") : Count(each.Value, each.Key.Kind));
+        var confirmed = string.Join(", ", counts.DefaultIfEmpty("none"));
         var refused = receipts.Count(receipt => receipt is { IsHeal: false, Confirmed: false } && receipt.Kind.IsAsked());
         var unconfirmed = receipts.Length - summary.ConfirmedReceiptCount - refused;
+
+        // A cluster may refuse a command during a fault. That matters only to someone who wants to know why a run is not valid.
         return confirmed
-            + (refused == 0 ? "" : $"; {English.Count(refused, "operator command")} had no effect")
+            + (refused == 0 || summary.Record.Verdict.Validity == Validity.Valid ? "" : $"; {English.Count(refused, "operator command")} had no effect")
             + (unconfirmed == 0 ? "" : $"; {unconfirmed} of {receipts.Length} faults and heals were not confirmed");
     }
 

@@ -76,6 +76,9 @@ public static partial class LoggedError
         return $"{subject} {what}{how}{(place is null ? "" : $" in {place}")}{circumstances}{(error == "" ? "." : $": {error}")}";
     }
 
+    /// <summary>The message and the error of a line of JSON, without its other fields. Any other line stays as it is.</summary>
+    internal static string Readable(string line) => FromJson(line, MessageFields) ?? line;
+
     /// <summary>The lines of the stack in a line of JSON, as zap writes it; empty if there is none.</summary>
     internal static string[] StackOf(string line) => FromJson(line, ["stacktrace"])?.Split('\n') ?? [];
 

@@ -81,6 +81,17 @@ public sealed class LoopDiskTests
     }
 
     [Test]
+    public async Task Formatting_waits_until_the_old_file_system_has_released_the_disk()
+    {
+        await using var disk = await LoopDiskOfTest.MakeAsync();
+        var formatted = disk.Kernel.AskAsync(new FormatDisk(disk.Disk.Device), default);
+        await Task.WhenAny(formatted, Task.Delay(300));
+        Assert.That(formatted.IsCompleted, Is.False);
+        await disk.UnmountAsync();
+        await formatted;
+    }
+
+    [Test]
     public async Task A_filesystem_that_is_not_on_a_loop_disk_is_not_harmed()
     {
         await using var disk = await LoopDiskOfTest.MakeAsync();

@@ -1,0 +1,128 @@
+using RaftTorture.Campaigns;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Reporting.Markup;
+using RaftTorture.Reporting.Summaries;
+
+namespace RaftTorture.Reporting.Campaigns;
+
+/// <summary>A validation beside the earlier ones of its trend: what has changed, since which commit, and the commands for that.</summary>
+/// <param name="trend">The validations of its trend file, up to this one; empty if it has none.</param>
+/// <param name="retestFlags">The flags with which <c>retest</c> finds that file.</param>
+public sealed class ValidationNews(ValidationSummary outcome, IReadOnlyList<TrendPoint> trend, IReadOnlyList<string>? retestFlags = null)
+{
+    internal const string Heading = "What changed";
+
+    /// <summary>With the verdict and its summary, the changes can be read in half a minute.</summary>
+    private const int MaxWords = 190;
+
+    private const int MaxTitleLength = 110, MaxReasonLength = 240, CommitLength = 12;
+
+    public ValidationSummary Outcome => outcome;
+
+    public IReadOnlyList<TrendPoint> Trend => trend;
+
+    public IReadOnlyList<FindingLife> Lives { get; } = FindingLife.Of(trend);
+
+    /// <summary>One line for each reason why the verdict is unknown, and for each bug that is new, fixed or still open.</summary>
+    internal IReadOnlyList<Change> Changes => field ??= outcome.IsRetest ? [] : WithinLimit([
+        .. Entries(entry => entry[0].IsBlamed), .. Reasons(), .. Fixed(), .. Entries(entry => !entry[0].IsBlamed),
+    ]);
+
+    /// <summary>Says what its status means, if the validation has a baseline.</summary>
+    internal string? BaselineNote => outcome.Plan.Baseline is { } baseline && outcome.Findings.Any(each => each.IsAccepted)
+        ? $"An open bug is one that the baseline {baseline.Version} has too. It can hide a regression in the same test."
+        : null;
+
+    /// <summary>The status of an entry, such as <c>new</c> or <c>open bug</c>. It is new only if none of its ids was there before.</summary>
+    internal string StatusOf(IReadOnlyList<Finding> entry) => (entry[0], entry.Select(LifeOf).Max(life => life?.Stage)) switch
+    {
+        ({ Expected: not null }, _) => "expected",
+        ({ IsAccepted: true }, _) => "open bug",
+        ({ IsBlamed: false }, _) => "undecided",
+        ({ Baseline: not null }, FindingTrend.Ongoing or null) => "regression",
+        ({ Baseline: not null }, _) => "new regression",
+        (_, FindingTrend.Ongoing) => "still open",
+        (_, FindingTrend.Back) => "back",
+        (_, null) => "found",
+        _ => "new",
+    };
+
+    /// <summary>The command that replays a finding; null if there is no trend from which <c>retest</c> could read it.</summary>
+    internal string? RetestCommand(Finding finding) => trend is [] ? null : Command("retest", finding.Example.NeedsRoot, finding.Id);
+
+    /// <summary>Returns a command for the validation's system, with its flags.</summary>
+    internal string Command(string name, bool needsRoot, params string[] ids)
+    {
+        string[] words = [RepeatCommand.Installed, name, outcome.Plan.Systems[0], .. ids, .. outcome.Plan.RunFlags, .. retestFlags ?? []];
+        return RepeatCommand.WithRoot(string.Join(' ', words.Where(word => word != Validation.StopFlag).Select(RepeatCommand.Quoted)), needsRoot);
+    }
+
+    /// <summary>Says on which commit the test of a finding last passed, and how to find the first commit on which it fails.</summary>
+    /// <returns>Null if no earlier validation of a known commit has passed it. The command is null without a range of commits.</returns>
+    internal (string Sentence, string? Command)? Since(Finding finding)
+    {
+        if (LastPass(finding) is not { Commit: { } good } night)
+            return null;
+        var (passed, bad) = ($"{TestOf(finding)} last passed on {night.At:yyyy-MM-dd}", outcome.Plan.Commit);
+        if (bad is null || bad == good)
+            return ($"{passed}, at {(bad is null ? $"commit {Short(good)}" : "this very commit, so the bug may be older")}.", null);
+        var step = $"""eval "$BUILD" || exit 125; {RetestCommand(finding)}; s=$?; [ $s -le 1 ] && exit $s || exit 125""";
+        return ($"{passed}, at commit {Short(good)}. That validation may have missed the bug. To find the commit that introduced it, export "
+            + "BUILD with the command that builds your nodes, if any, and run:",
+            $"git bisect start {Short(bad)} {Short(good)} && git bisect run sh -c {RepeatCommand.Quoted(step)}");
+    }
+
+    internal static string Short(string commit) => commit[..Math.Min(commit.Length, CommitLength)];
+
+    /// <summary>The rule, the activity, the operation test or the method that has hit a finding.</summary>
+    internal static string TestOf(Finding finding) => finding.Case.Method is Method.Rules or Method.Fuzz
+        ? finding.Example.Where.Split(':', ' ')[0]
+        : finding.Case.Operation ?? finding.Case.Method!.Value.Word();
+
+    private static List<Change> WithinLimit(List<Change> all)
+    {
+        // Each status gets its first line before any gets a second.
+        var words = 0;
+        var shown = all.GroupBy(change => change.Status).SelectMany(same => same.Index()).OrderBy(each => each.Index).Select(e => e.Item)
+            .TakeWhile(change => (words += $"{change}".Split(' ').Length) <= MaxWords).ToHashSet();
+        var rest = all.Where(change => !shown.Contains(change)).CountBy(change => change.Status).Select(each => $"{each.Value} {each.Key}");
+        return [.. all.Where(shown.Contains), .. shown.Count < all.Count ? [new("more", string.Join(", ", rest))] : Array.Empty<Change>()];
+    }
+
+    private FindingLife? LifeOf(Finding finding) => Lives.FirstOrDefault(life => life.IsOf(finding));
+
+    /// <summary>A validation since the finding was first seen may have passed its test without hitting it, so it does not count.</summary>
+    private TrendPoint? LastPass(Finding finding) => !finding.IsBlamed || LifeOf(finding) is not { } life ? null : trend.SkipLast(1)
+        .Where(night => night.Name == outcome.Plan.Name && (life.Stage == FindingTrend.Back || night.At < life.FirstSeen))
+        .LastOrDefault(night => night.Commit is not null && night.PassedTests?.Contains(TestOf(finding)) is true
+            && night.Findings?.Any(each => each.Signature == finding.Id) is not true);
+
+    private IEnumerable<Change> Entries(Func<IReadOnlyList<Finding>, bool> which) =>
+        from entry in outcome.Entries.Where(which)
+        let since = LastPass(entry[0])?.Commit is { } good && good != outcome.Plan.Commit ? $", since {Short(good)}" : ""
+        select new Change(StatusOf(entry), $"{VisibleText.Of(entry[0].Title, MaxTitleLength)} ({entry[0].Id}{since})") { Id = entry[0].Id };
+
+    /// <summary>A finding whose replays never failed cannot be seen to be fixed, however many pass.</summary>
+    private IEnumerable<Change> Fixed() =>
+        from life in Lives
+        where life is { IsNews: true, Stage: FindingTrend.Gone }
+        join known in outcome.Known on life.Signature equals known.Signature
+        where !known.NeverReproduced
+        select new Change("fixed", $"{VisibleText.Of(known.Title ?? life.What, MaxTitleLength)} ({life.Signature}, {life.ReplayWords})")
+        {
+            Id = life.Signature,
+        };
+
+    private IEnumerable<Change> Reasons() => (outcome.IsComplete ? outcome.Validity == Validity.Unknown ? outcome.Reservations : []
+        : [ValidationText.Interruption]).Select(why => new Change("unknown", VisibleText.Of(why, MaxReasonLength)));
+}
+
+/// <summary>One line at the top of a validation's result.</summary>
+/// <param name="Status">Such as <c>new</c> or <c>fixed</c>.</param>
+internal sealed record Change(string Status, string Text)
+{
+    /// <summary>The id of its finding; null if it is about none.</summary>
+    public string? Id { get; init; }
+
+    public override string ToString() => $"{Status}: {Text}";
+}

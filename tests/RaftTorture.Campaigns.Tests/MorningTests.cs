@@ -1,0 +1,124 @@
+using System.Xml.Linq;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Engine.Campaigns;
+using RaftTorture.Engine.Methods;
+using RaftTorture.Lockstep;
+using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Reporting.Campaigns;
+
+namespace RaftTorture.Campaigns.Tests;
+
+/// <summary>Tests what the reader of a nightly validation sees first: what changed, since which commit, and what to run.</summary>
+public class MorningTests : ValidationFixture
+{
+    private static readonly Occurrence Vote = Broken("one-vote", "a") with { Rate = new(20, 20) }, Read = Broken("first-read", "b");
+
+    private int _nights;
+
+    private string Trend => Path.Combine(Folder.FullName, "trend.jsonl");
+
+    [Test]
+    public async Task Each_night_opens_with_what_is_new_still_open_and_fixed()
+    {
+        ValidationNews[] nights =
+            [await NightAsync("a"), await NightAsync("b", Vote), await NightAsync("c", Vote, Read), await NightAsync("d", Read)];
+
+        Assert.That(
+            nights.Select(night => string.Join(", ", night.Changes.Select(change => $"{change.Status} {change.Id}").Order())),
+            Is.EqualTo(["", "new one-vote", "new first-read, still open one-vote", "fixed one-vote, still open first-read"]));
+        var junit = XDocument.Parse(CampaignFiles.Of(nights[3].Outcome, nights[3].Trend).Single(file => file.Name == "junit.xml").Text);
+        Assert.That(junit.Descendants("property").Select(each => each.Attribute("name")!.Value), Is.EqualTo(["still open", "fixed"]));
+    }
+
+    [Test]
+    public async Task A_new_finding_is_bisected_from_the_last_commit_on_which_its_test_passed()
+    {
+        await NightAsync("aaa");
+        await NightAsync("bbb");
+        await NightAsync(commit: null);
+
+        var news = await NightAsync("ddd", Vote with { NeedsRoot = true }, Read);
+
+        Assert.That(news.Since(news.Outcome.Findings.Single(each => each.Id == "first-read")), Is.Null, "its rule never passed");
+        Assert.That(
+            news.Since(news.Outcome.Findings.Single(each => each.Id == "one-vote"))?.Command,
+            Does.StartWith("git bisect start ddd bbb && ").And.Contain("sudo env \"PATH=$PATH\" raft-torture retest my.yaml one-vote --trend=t"));
+    }
+
+    [Test]
+    public async Task A_finding_on_the_commit_that_passed_before_has_no_range_to_bisect()
+    {
+        await NightAsync("aaa");
+
+        var news = await NightAsync("aaa", Vote);
+
+        Assert.That(news.Since(news.Outcome.Findings[0]), Is.Not.Null.And.Matches<(string, string? Command)?>(e => e?.Command is null));
+    }
+
+    [Test]
+    public async Task The_summary_has_at_most_250_words_before_its_first_fold_however_much_has_failed()
+    {
+        var title = string.Join(' ', Enumerable.Repeat("a b", 100));
+
+        var news = await NightAsync("a", [.. Enumerable.Range(0, 40).Select(n => Seen($"crash-{n}") with { Title = $"{title} <b>" })]);
+
+        var summary = ValidationText.Markdown(news);
+        Assert.That(summary.Split("<details>")[0].Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries), Has.Length.InRange(100, 250));
+        Assert.That((summary.Split("<details>").Length > 40, news.Changes[^1].Status), Is.EqualTo((true, "more")));
+    }
+
+    [TestCase(Validity.Valid, "#2e7d32")]
+    [TestCase(Validity.Unknown, "#946200")]
+    public async Task The_badge_has_the_colour_of_the_verdict(Validity rule, string colour)
+    {
+        var outcome = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, Held with { Validity = rule }) : null);
+
+        CampaignOutput.Save(outcome, Path.Combine(Folder.FullName, "first"), Trend, Assert.Fail);
+
+        Assert.That(File.ReadAllText(Path.Combine(Folder.FullName, "trend.badge.svg")), Does.Contain(colour));
+    }
+
+    [Test]
+    public async Task The_picture_tells_passed_earlier_failed_and_untested_apart_and_each_cell_leads_to_a_place_on_the_page()
+    {
+        var classes = new Dictionary<string, ClassState>
+        {
+            ["crash 1"] = ClassState.Covered,
+            ["stall 1"] = ClassState.Earlier,
+            ["compaction 1"] = ClassState.Open,
+        };
+        var failure = Seen("lost") with { Where = $"{Hit.Name}: lost at message 1" };
+        var outcome = await PlayAsync(each => each.Method != Method.Fuzz ? null
+            : new(each.Number, Validity.Invalid) { Details = new() { Items = [Hit with { Classes = classes }], Occurrences = [failure] } });
+
+        var cells = new CoveragePicture(new(outcome, [])).CellsOf(outcome.Coverage.Activities[0]);
+
+        Assert.That(
+            cells.Select(cell => $"{cell.Key} {cell.Value.State}"),
+            Is.EquivalentTo(["crash Passed", "stall Earlier", "compaction Untested", "message-loss Failed", "any Failed"]));
+        Assert.That(cells.Values.Select(cell => $"id=\"{cell.Link[1..]}\""), Has.All.Matches<string>(FileOf(outcome, "report.html").Contains));
+    }
+
+    [TestCase(TriggerClass.PowerCut, true, "sudo env \"PATH=$PATH\" ")]
+    [TestCase(TriggerClass.Restart, true, "")]
+    [TestCase(TriggerClass.PowerCut, false, "")]
+    [Platform(Exclude = "Win", Reason = "the paths are those of Unix")]
+    public void A_printed_command_has_no_path_of_this_machine_and_uses_sudo_only_for_a_power_cut(TriggerClass trigger, bool isRoot, string sudo)
+    {
+        var seen = Explained("wrong-data", trigger) with { Repeat = "/tmp/tool/raft-torture fuzz --system /w/r/my.yaml@/w/r/old --node-arg=/a/w/r/b" };
+
+        var details = PortableCommands.Add(new() { Occurrences = [seen] }, Method.Fuzz, "/tmp/tool/raft-torture", "/w/r", isRoot);
+
+        Assert.That(details.Occurrences[0].PortableRepeat, Is.EqualTo($"{sudo}raft-torture fuzz --system ./my.yaml@./old --node-arg=/a/w/r/b"));
+    }
+
+    /// <summary>Runs the next validation of the trend, in which the rules and the replays fail with these occurrences.</summary>
+    private async Task<ValidationNews> NightAsync(string? commit, params Occurrence[] failures)
+    {
+        Campaign = TrendFile.Continue(Trend, PlanOf(10) with { Commit = commit });
+        var outcome = await PlayAsync(
+            each => each is { Method: Method.Rules, Known: null } && failures is not [] ? Found(each, failures) : null, $"night-{++_nights}");
+        var point = TrendPoint.Of(outcome, DateTimeOffset.UnixEpoch.AddDays(_nights));
+        return new(outcome, TrendFile.Add(Trend, point with { Systems = [point.Systems[0] with { Seconds = _nights }] }, Assert.Fail), ["--trend=t"]);
+    }
+}

@@ -1,0 +1,62 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Lockstep.Tests.MemorySystem;
+
+namespace RaftTorture.Lockstep.Tests;
+
+/// <summary>Tests how a search tells the bugs that an older build has too from regressions.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class BaselineComparisonTests
+{
+    private static readonly EpisodeFailure Failure = new(
+        [Episode.Parse("catch-up/behind: lost at message 1")],
+        TrialFailure.AllIn(Verdict.Compose("trial", [new("linearizable", Validity.Invalid, "a write is lost")]), episode: null)[0], "search-1");
+
+    /// <remarks>Each build repeats its results: F fails in the same way, O fails in another way, p passes, and n is not triggered.</remarks>
+    [TestCase("F", "F", BaselineStatus.Open, 1)]
+    [TestCase("ppF", "F", BaselineStatus.Open, 5)]
+    [TestCase("p", "F", BaselineStatus.Regression, 8)]
+    [TestCase("p", "Fp", BaselineStatus.Regression, 17)]
+    [TestCase("p", "p", BaselineStatus.NotReproduced, 6)]
+    [TestCase("p", "Fpppppppppppp", BaselineStatus.NotReproduced, 24)]
+    [TestCase("n", "F", BaselineStatus.Undecided, 11)]
+    [TestCase("O", "F", BaselineStatus.Undecided, 11)]
+    public void The_replays_on_both_builds_decide_whether_a_failure_is_a_regression(string baseline, string here, BaselineStatus status, int trials)
+    {
+        var (comparison, runs) = (new BaselineComparison(Failure, "kind"), new int[2]);
+
+        while (!comparison.IsDone)
+        {
+            var (results, run) = comparison.IsOnBaseline ? (baseline, runs[0]++) : (here, runs[1]++);
+            var (episodes, result) = (comparison.Begin(), results[run % results.Length]);
+            var other = Failure with { Observed = Failure.Observed with { Id = "two-leaders" } };
+            EpisodeFailure[] failures = result == 'F' ? [Failure with { Episodes = episodes }] : result == 'O' ? [other] : [];
+            comparison.End(failures, failures is [] ? new(episodes[^1], result == 'n' ? "no step" : null) : null, hasRegression: false);
+        }
+
+        Assert.That((comparison.Result.Status, runs.Sum()), Is.EqualTo((status, trials)));
+    }
+
+    [Test]
+    public void A_failure_without_any_replay_is_undecided() =>
+        Assert.That(new BaselineComparison(Failure, "kind").Result.Status, Is.EqualTo(BaselineStatus.Undecided));
+
+    [TestCase(true, BaselineStatus.Open)]
+    [TestCase(false, BaselineStatus.Regression)]
+    public void A_search_replays_its_failures_on_the_baseline_and_records_nothing_of_that_build(bool isOld, BaselineStatus status)
+    {
+        var (broken, plan) = (Plain with { HangsAfterPowerCut = true }, new Plan { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"] });
+        var search = new FuzzSearch(plan, new EpisodeSearch(Activity.Select(["catch-up/behind"]), seed: 1), hasBaseline: true);
+
+        for (var n = 0; n < 20 && search.Triage.All is not [{ Comparison.IsDone: true }] && search.Next(elapsedShare: 0) is { } next; n++)
+        {
+            var cluster = new MemoryCluster(next.IsOnBaseline && !isOld ? Plain : broken, next.Plan.Nodes.Length, seed: (ulong)n);
+            var trial = next.Create(cluster, Plain.Measure());
+            next.Add(new TrialEnd(cluster.Run(trial)) { Result = trial.Result });
+        }
+
+        Assert.That(search.Ledger.Failures.Select(failure => failure.Baseline?.Status), Is.EqualTo([status]));
+        Assert.That(search.Triage.All.Single().IsRegression, Is.EqualTo(!isOld));
+    }
+}
