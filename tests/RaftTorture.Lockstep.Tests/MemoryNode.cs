@@ -35,7 +35,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     private long _ns, _replicaMs, _startedMs, _requests, _applied, _term, _lostEntries, _deafUntilMs;
     private bool _holdsFlushes, _isHanging, _isDying, _isOpening, _joins, _listsAll, _isWedged, _wasAskedToVote, _hasHeardNewLeader;
     private long _askedMs = long.MinValue / 2, _votedMs = long.MinValue / 2, _stalledMs, _renewedMs;
-    private long? _unansweredTransferMs;
+    private long? _unansweredTransferMs, _limitedSinceMs;
     private NodeId? _lastKnownLeader;
     private string[] _forgotten = [];
     private Configuration? _committed;
@@ -259,7 +259,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             _lostEntries = Replica.AppliedIndex.Value - old.Snapshot.Index.Value;
         isRefused |= system.SkipsElectionsAfterPowerCut && HasLostPower && message is Message.RequestVote or Message.VoteReply;
         isRefused |= message is Message.InstallSnapshot && _busyInTerm == message.Term;
-        isRefused |= message is Message.InstallSnapshot chunk && chunk.Offset > system.MaxSnapshotBytes;
+        isRefused |= message is Message.InstallSnapshot chunk && chunk.Offset > system.MaxSnapshotBytes
+            && NowMs - (_limitedSinceMs ??= NowMs) < system.SnapshotLimitMs;
         isRefused |= system.IgnoresOldPreVotes && message is Message.RequestVote { IsPreVote: true } && message.Term < Replica.Term;
         if (message is Message.InstallSnapshot)
             State.ReceiveSnapshot(cluster.History.Where(e => e is { F: Functions.Write, Value: Value.Nil }).Select(e => e.Key!));

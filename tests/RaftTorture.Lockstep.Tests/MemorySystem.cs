@@ -412,6 +412,9 @@ internal sealed record MemorySystem(string Name)
     /// <summary>A bug: a node ignores the part of a snapshot beyond this size.</summary>
     public int? MaxSnapshotBytes { get; init; }
 
+    /// <summary>That limit ends this long after the node first applied it.</summary>
+    public long SnapshotLimitMs { get; init; } = long.MaxValue;
+
     /// <summary>A node refuses a value of more bytes, although its target file names no limit.</summary>
     public int? RefusesValuesAbove { get; init; }
 

@@ -31,6 +31,26 @@ internal sealed class ScaleTests
     public void A_limit_on_the_size_of_a_snapshot_is_found_only_with_a_large_one(string episode, Validity validity) =>
         Assert.That(Run(Limited, episode).Validity, Is.EqualTo(validity));
 
+    [TestCase("snapshot", 15, null, Validity.Valid, "wasted-transfer")]
+    [TestCase("snapshot", 40, null, Validity.Valid, "slow-recovery wasted-transfer")]
+    [TestCase("snapshot", 120, null, Validity.Invalid, "")]
+    [TestCase("snapshot", 40, 20, Validity.Invalid, "")]
+    [TestCase("snapshot", 200, 240, Validity.Valid, "wasted-transfer")]
+    [TestCase("join-snapshot", 15, null, Validity.Valid, "wasted-transfer")]
+    [TestCase("join-snapshot", 40, 20, Validity.Invalid, "")]
+    public void A_transfer_that_keeps_repeating_is_a_stall_only_after_the_liveness_limit(
+        string activity, int seconds, int? limit, Validity validity, string warnings)
+    {
+        var plan = new Plan { Seed = 1, Episodes = [$"large-state/{activity} mib=1"] };
+        plan = (limit is null ? plan : plan with { LivenessSeconds = limit.Value }) with { Nodes = Episode.NodesFor(plan) };
+        var cluster = new MemoryCluster(Operated with { MaxSnapshotBytes = 0, SnapshotLimitMs = seconds * 1000 }, plan.Nodes.Length, 2);
+        var trial = new EpisodeTrial(plan, cluster, Operated.Measure());
+
+        var verdict = cluster.Run(trial);
+
+        Assert.That((verdict.Validity, Warnings(trial.CheckOutcomes)), Is.EqualTo((validity, warnings)), verdict.Summary);
+    }
+
     [Test]
     public void Values_are_made_smaller_until_the_leader_accepts_them() =>
         Assert.That(Run(Operated with { RefusesValuesAbove = 20_000 }, "large-state/log"), Is.EqualTo((Validity.Valid, "")));

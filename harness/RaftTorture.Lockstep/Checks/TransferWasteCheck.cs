@@ -17,31 +17,32 @@ internal sealed class TransferWasteCheck(Conductor c, Member node, long stateByt
     /// <summary>A text encoding may double the size of the state, and one repetition may double that again.</summary>
     public const int MaxCopies = 5;
 
-    /// <summary>A node that has applied nothing after this many copies, and this many election timeouts, is stuck.</summary>
-    private const int FutileCopies = 30, FutileElections = 8;
-
     private readonly long _bytesBefore = Received(c, node);
-    private (long? Applied, long Bytes, long TickedNs)? _progress;
+    private (long? Applied, long Bytes, long TickedNs, Deadline Deadline)? _progress;
 
     public long ReceivedBytes => Received(c, node) - _bytesBefore;
 
-    /// <summary>Ends a catch-up that only repeats itself. Waiting for the liveness limit would move gigabytes.</summary>
+    /// <summary>Whether the node has applied none of several copies. The caller must then wait for progress or a stall.</summary>
+    public bool IsRepeating => _progress is var (_, bytes, _, _) && ReceivedBytes - bytes > MaxCopies * stateBytes;
+
+    /// <summary>Applies the liveness limit to a transfer that only repeats itself.</summary>
     /// <exception cref="FindingException">The node is stuck.</exception>
     public void RequireProgress()
     {
         if (!c.Profile.IsAppliedComparable)
             return;
         var nowNs = c.All.Max(each => each.TickedNs);
-        if (_progress is not var (applied, bytes, sinceNs) || node.Applied != applied)
+        if (_progress is not var (applied, bytes, sinceNs, deadline) || node.Applied != applied)
         {
-            _progress = (node.Applied, ReceivedBytes, nowNs);
+            _progress?.Deadline.End();
+            _progress = (node.Applied, ReceivedBytes, nowNs, new Deadline(c) { Symptom = CatchUpCheck.StuckFollower });
         }
-        else if (ReceivedBytes - bytes > FutileCopies * stateBytes && nowNs - sinceNs > FutileElections * c.Profile.ElectionNs)
+        else if (IsRepeating)
         {
-            var message = $"{node} did not catch up on a state of {LargeState.Format(stateBytes)}: it received "
-                + $"{LargeState.Format(ReceivedBytes - bytes)} in {(nowNs - sinceNs) / 1e9:0} s on the nodes' clocks, and applied nothing";
-            c.AddToTimeline($"{node} is connected, and all traffic is delivered.");
-            throw new FindingException(CatchUpCheck.StuckFollower, message);
+            if (deadline.TickedNs == 0 && nowNs > sinceNs)
+                c.AddToTimeline($"{node} is connected, and all traffic is delivered.");
+            deadline.Check(nowNs - sinceNs, () => $"{node} did not catch up on a state of {LargeState.Format(stateBytes)}: "
+                + $"it received {LargeState.Format(ReceivedBytes - bytes)} and applied nothing");
         }
     }
 

@@ -58,6 +58,17 @@ internal sealed class Deadline(Conductor c)
         }
     }
 
+    /// <summary>Takes the place of <see cref="Tick"/> for a caller that advances all nodes itself.</summary>
+    /// <param name="tickedNs">How long the wait has lasted on the nodes' clocks.</param>
+    /// <exception cref="FindingException">The limit is reached.</exception>
+    public void Check(long tickedNs, Func<string> whatFailed)
+    {
+        if (tickedNs <= TickedNs)
+            return;
+        TickedNs = tickedNs;
+        _stall.Check(this, tickedNs, c.All, whatFailed);
+    }
+
     /// <summary>Ends a wait that has succeeded, with a warning if it took longer than the default liveness limit.</summary>
     /// <exception cref="FindingException">The target file lists that warning under <c>fail-on</c>.</exception>
     public void End() => _stall.End(TickedNs - _healedAtNs);

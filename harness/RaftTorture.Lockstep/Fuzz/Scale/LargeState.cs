@@ -140,12 +140,22 @@ internal static class LargeState
     {
         var c = run.Conductor;
         var traffic = new TransferWasteCheck(c, node, run.Start.StateBytes);
-        run.RunActivity(node, run.CurrentLeader ?? run.Leader, beginning, isDone, until => move(() =>
+        run.RunActivity(node, run.CurrentLeader ?? run.Leader, beginning, isDone, until =>
         {
-            if (!run.IsDisturbed)
-                traffic.RequireProgress();
-            return until();
-        }));
+            // The action has a time limit of its own, which may be shorter than the liveness limit.
+            do
+            {
+                move(IsOver);
+            }
+            while (!run.IsDisturbed && traffic.IsRepeating && !IsOver());
+
+            bool IsOver()
+            {
+                if (!run.IsDisturbed)
+                    traffic.RequireProgress();
+                return until();
+            }
+        });
         if (!run.IsDisturbed)
             traffic.End();
         run.Summary = $"{node} received {Format(traffic.ReceivedBytes)} for a state of {Format(run.Start.StateBytes)}";
