@@ -13,8 +13,11 @@ internal sealed class PatchedVdso : IDisposable
 {
     private const int JumpBytes = 5;
     private const byte Jump = 0xe9;
-    private const int Alignment = 64;
+    private const int Alignment = 16;
     private const int Attempts = 50;
+
+    /// <summary>A vDSO ends with a section header, whose last bytes are zero but in use.</summary>
+    private const int ZerosOfLastHeader = 15;
 
     private readonly ProcessMemory _memory;
     private readonly long _table;
@@ -75,6 +78,16 @@ internal sealed class PatchedVdso : IDisposable
         _memory.Write(_table + SkewBlob.SlotOffset, [next]);
     }
 
+    /// <summary>The offset of the unused zero bytes at the end of a vDSO.</summary>
+    /// <exception cref="KernelException">There are too few of them.</exception>
+    public static int TailOf(byte[] image, int needed)
+    {
+        var used = image.AsSpan().LastIndexOfAnyExcept((byte)0) + 1 + ZerosOfLastHeader;
+        var tail = (used + Alignment - 1) / Alignment * Alignment;
+        var left = Math.Max(0, image.Length - tail);
+        return needed <= left ? tail : throw new KernelException($"the vDSO of this kernel has {left} bytes left, and {needed} are needed");
+    }
+
     public void Dispose() => _memory.Dispose();
 
     private long PlaceOf(byte slot) => _table + SkewBlob.ErrorsOffset + (slot & 1) * ClockSkewParameters.Bytes;
@@ -101,14 +114,6 @@ internal sealed class PatchedVdso : IDisposable
         jump[0] = Jump;
         BinaryPrimitives.WriteInt32LittleEndian(jump.AsSpan(1), to - (from + JumpBytes));
         return jump;
-    }
-
-    /// <summary>The offset of the unused zero bytes at the end of a vDSO.</summary>
-    private static int TailOf(byte[] image, int needed)
-    {
-        var used = image.AsSpan().LastIndexOfAnyExcept((byte)0) + 1;
-        var tail = (used + Alignment - 1) / Alignment * Alignment;
-        return tail + needed <= image.Length ? tail : throw new KernelException($"the vDSO of this kernel has {image.Length - used} bytes left, and {needed} are needed");
     }
 
     private static int? TableIn(byte[] image)

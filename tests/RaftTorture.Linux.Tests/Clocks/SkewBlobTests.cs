@@ -34,6 +34,19 @@ public sealed class SkewBlobTests
         Assert.That(ended, Is.EqualTo(ClockSkewParameters.None with { BaseNs = 2_000, MonotonicOffsetNs = -150 }));
     }
 
+    [TestCase(815, true, Description = "Linux 7.2.13 of Debian, where 768 remain after an alignment to 64")]
+    [TestCase(640, true)]
+    [TestCase(500, false)]
+    public void The_clock_patch_fits_the_smallest_vdso_with_room_to_spare(int zeros, bool fits)
+    {
+        Require.That(SkewBlob.WhyMissing is null, "Linux on x86-64");
+        byte[] image = [.. Enumerable.Repeat((byte)1, 8192 - zeros), .. new byte[zeros]];
+
+        Assert.That(() => PatchedVdso.TailOf(image, SkewBlob.OfThisMachine.Code.Length), fits
+            ? Is.GreaterThanOrEqualTo(8192 - zeros)
+            : Throws.TypeOf<RaftTorture.Linux.KernelException>());
+    }
+
     [Test]
     public void A_vdso_without_a_clock_is_refused()
     {

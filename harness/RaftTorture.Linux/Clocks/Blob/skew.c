@@ -3,7 +3,7 @@
  *
  * The code is copied as bytes into the unused zero bytes at the end of the vDSO. So it must be position independent, without a library, a stack
  * protector or relocations. The table comes first, so that the harness can find it by its magic number and change the error. build.sh compiles
- * this file; PatchedVdso.cs writes the table.
+ * this file; PatchedVdso.cs writes the table. Size matters more than speed, because the newest kernels leave only about 800 bytes.
  */
 typedef long i64;
 typedef unsigned long u64;
@@ -37,7 +37,10 @@ _Static_assert(sizeof(struct table) == 128, "must match the size in the assemble
 
 enum { SYS_GETTIMEOFDAY = 96, SYS_CLOCK_GETTIME = 228 };
 enum { REALTIME, MONOTONIC, MONOTONIC_RAW = 4, REALTIME_COARSE, MONOTONIC_COARSE, BOOTTIME, REALTIME_ALARM, BOOTTIME_ALARM, TAI = 11 };
-enum { UNCHANGED, WALL, STEADY };
+enum {
+    WALL_CLOCKS = 1 << REALTIME | 1 << REALTIME_COARSE | 1 << REALTIME_ALARM | 1 << TAI,
+    STEADY_CLOCKS = 1 << MONOTONIC | 1 << MONOTONIC_RAW | 1 << MONOTONIC_COARSE | 1 << BOOTTIME | 1 << BOOTTIME_ALARM,
+};
 
 #define SECOND_NS 1000000000L
 #define BARRIER() __asm__ volatile("" ::: "memory")
@@ -49,94 +52,67 @@ static inline long system_call(long number, long first, long second)
     return result;
 }
 
-static inline int family_of(int clock)
-{
-    u64 bit = (unsigned)clock < 12 ? 1UL << clock : 0; /* not a switch statement, because a jump table would need relocations */
-    if (bit & (1UL << REALTIME | 1UL << REALTIME_COARSE | 1UL << REALTIME_ALARM | 1UL << TAI))
-        return WALL;
-    if (bit & (1UL << MONOTONIC | 1UL << MONOTONIC_RAW | 1UL << MONOTONIC_COARSE | 1UL << BOOTTIME | 1UL << BOOTTIME_ALARM))
-        return STEADY;
-    return UNCHANGED;
-}
-
 /* Whole millions first, so that days at any rate do not overflow. Same as ClockError.Gained in C#. */
 static inline i64 gained(i64 elapsed_ns, i64 ppm)
 {
     return elapsed_ns / 1000000 * ppm + elapsed_ns % 1000000 * ppm / 1000000;
 }
 
-static inline i64 error_ns(const struct clock_error *set, int family)
+/* A function of its own, because the compiler would copy it for each kind of clock. */
+static __attribute__((noinline)) i64 error_ns(const struct clock_error *set, int is_wall)
 {
-    i64 ppm = family == WALL ? set->wall_ppm : set->monotonic_ppm;
-    i64 error = family == WALL ? set->wall_offset_ns : set->monotonic_offset_ns;
-    int strobes = family == WALL && set->strobe_period_ns > 0;
+    i64 ppm = is_wall ? set->wall_ppm : set->monotonic_ppm;
+    i64 error = is_wall ? set->wall_offset_ns : set->monotonic_offset_ns;
+    i64 period_ns = is_wall ? set->strobe_period_ns : 0;
     i64 now[2];
-    if (!ppm && !strobes)
-        return error;
-    if (system_call(SYS_CLOCK_GETTIME, MONOTONIC, (long)now))
+    if (!(ppm | period_ns) || system_call(SYS_CLOCK_GETTIME, MONOTONIC, (long)now))
         return error;
     i64 elapsed_ns = now[0] * SECOND_NS + now[1] - set->base_ns;
-    error += gained(elapsed_ns, ppm);
-    if (strobes && !(elapsed_ns / set->strobe_period_ns & 1))
+    if (period_ns > 0 && !(elapsed_ns / period_ns & 1))
         error += set->strobe_delta_ns;
-    return error;
-}
-
-/* Reads a clock into ns. Returns 0 or the error of the system call. */
-static inline long read_clock(int clock, i64 *ns)
-{
-    i64 time[2];
-    for (;;) {
-        u8 slot = table.slot;
-        BARRIER();
-        long failure = system_call(SYS_CLOCK_GETTIME, clock, (long)time);
-        if (failure)
-            return failure;
-        int family = family_of(clock);
-        *ns = time[0] * SECOND_NS + time[1] + (family == UNCHANGED ? 0 : error_ns(&table.errors[slot & 1], family));
-        BARRIER();
-        if (slot == table.slot)
-            return 0;
-    }
-}
-
-static inline i64 seconds(i64 ns)
-{
-    return ns / SECOND_NS - (ns % SECOND_NS < 0);
+    return error + gained(elapsed_ns, ppm);
 }
 
 __attribute__((section(".text.clock_gettime"))) long skewed_clock_gettime(int clock, i64 *timespec)
 {
     i64 ns;
-    long failure = read_clock(clock, &ns);
-    if (failure)
-        return failure;
-    timespec[0] = seconds(ns);
+    u8 slot;
+    do {
+        slot = table.slot;
+        BARRIER();
+        long failure = system_call(SYS_CLOCK_GETTIME, clock, (long)timespec);
+        if (failure || (unsigned)clock > TAI || !((WALL_CLOCKS | STEADY_CLOCKS) >> clock & 1))
+            return failure;
+        ns = error_ns(&table.errors[slot & 1], WALL_CLOCKS >> clock & 1);
+        BARRIER();
+    } while (slot != table.slot);
+    ns += timespec[0] * SECOND_NS + timespec[1];
+    timespec[0] = ns / SECOND_NS - (ns % SECOND_NS < 0);
     timespec[1] = ns - timespec[0] * SECOND_NS;
     return 0;
 }
 
 __attribute__((section(".text.gettimeofday"))) long skewed_gettimeofday(i64 *timeval, void *zone)
 {
-    i64 ns;
     long failure = zone ? system_call(SYS_GETTIMEOFDAY, 0, (long)zone) : 0;
     if (failure || !timeval)
         return failure;
-    failure = read_clock(REALTIME, &ns);
+    i64 now[2];
+    failure = skewed_clock_gettime(REALTIME, now);
     if (failure)
         return failure;
-    timeval[0] = seconds(ns);
-    timeval[1] = (ns - timeval[0] * SECOND_NS) / 1000;
+    timeval[0] = now[0];
+    timeval[1] = now[1] / 1000;
     return 0;
 }
 
 __attribute__((section(".text.time"))) long skewed_time(i64 *to)
 {
-    i64 ns;
-    long failure = read_clock(REALTIME, &ns);
+    i64 now[2];
+    long failure = skewed_clock_gettime(REALTIME, now);
     if (failure)
         return failure;
     if (to)
-        *to = seconds(ns);
-    return seconds(ns);
+        *to = now[0];
+    return now[0];
 }
