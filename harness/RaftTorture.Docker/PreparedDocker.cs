@@ -109,7 +109,8 @@ public sealed class PreparedDocker : IAsyncDisposable
         try
         {
             var sweep = EngineSweep.EndAsync(engine, helper, cancellation);
-            var machine = WorldAbilities.ProbeAsync(plan, programs.System, helper, cancellation);
+            var whyNoFaketime = programs.Compose is null ? null : "which a Compose file does not load";
+            var machine = WorldAbilities.ProbeAsync(plan, programs.System, helper, cancellation, whyNoFaketime);
             await Task.WhenAll(sweep, machine);
             var abilities = (await machine).Except(FaultKind.Memory, await new MemoryLimit(engine, helper.Id).WhyNotAsync(cancellation));
             abilities = abilities.InContainers(hasData: programs.Data is not null, isCompose: programs.Compose is not null);

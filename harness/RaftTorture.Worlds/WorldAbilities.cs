@@ -18,7 +18,8 @@ internal sealed class WorldAbilities(IReadOnlyDictionary<FaultKind, Ability> fou
 
     /// <summary>Creates the system for queries, and tests the fault families of a plan.</summary>
     /// <exception cref="PlanException">The system does not support the plan's workload.</exception>
-    public static async Task<WorldAbilities> ProbeAsync(Plan plan, SystemFactory kind, IKernel kernel, CancellationToken cancellation)
+    public static async Task<WorldAbilities> ProbeAsync(
+        Plan plan, SystemFactory kind, IKernel kernel, CancellationToken cancellation, string? whyNoFaketime = null)
     {
         var abilities = await kind.AskAsync(plan, system =>
         {
@@ -27,7 +28,7 @@ internal sealed class WorldAbilities(IReadOnlyDictionary<FaultKind, Ability> fou
             // Pauses are always probed: a run that has no other suitable fault uses them at its end to make each replica the leader in
             // turn.
             var kinds = NemesisCatalog.Kinds(plan).Append(FaultKind.Pause);
-            return ProbeAsync(system, kernel, kinds, cancellation, ClockMethods.Parse(plan.ClockMethod));
+            return ProbeAsync(system, kernel, kinds, cancellation, ClockMethods.Parse(plan.ClockMethod), whyNoFaketime);
         });
         return PlannedStrikes.NeedsDisks(plan) && await PowerCutAbility.ProbeAsync(kernel, cancellation) is { Works: false } missing
             ? abilities.Except(FaultKind.Point, missing with
@@ -49,9 +50,10 @@ internal sealed class WorldAbilities(IReadOnlyDictionary<FaultKind, Ability> fou
 
     /// <summary>Tests the given fault families concurrently.</summary>
     public static async Task<WorldAbilities> ProbeAsync(
-        ISystem system, IKernel kernel, IEnumerable<FaultKind> kinds, CancellationToken cancellation, ClockMethod clockMethod = ClockMethod.Auto)
+        ISystem system, IKernel kernel, IEnumerable<FaultKind> kinds, CancellationToken cancellation,
+        ClockMethod clockMethod = ClockMethod.Auto, string? whyNoFaketime = null)
     {
-        var machine = new AbilityProbeContext(system, kernel, clockMethod);
+        var machine = new AbilityProbeContext(system, kernel, clockMethod, whyNoFaketime);
         var asked = WorldInjectors.All.Where(family => kinds.Contains(family.Kind)).ToArray();
         var abilities = await Task.WhenAll(asked.Select(family => TryAsync(family, machine, cancellation)));
         return new WorldAbilities(asked.Zip(abilities).ToDictionary(pair => pair.First.Kind, pair => pair.Second));
@@ -64,21 +66,14 @@ internal sealed class WorldAbilities(IReadOnlyDictionary<FaultKind, Ability> fou
     public WorldAbilities Except(FaultKind kind, Ability? missing) =>
         missing is null || !found.ContainsKey(kind) ? this : With(kind, missing);
 
-    /// <summary>A copy without the clock faults that need libfaketime, for a world that cannot start nodes with it.</summary>
-    public WorldAbilities WithoutFaketime(string why) =>
-        Except(
-            FaultKind.Clock, Faketime is null ? null : Ability.Missing($"it would need libfaketime, {why}", "leave it out of --nemesis"));
-
     /// <summary>A copy without the faults that are not possible in user-supplied containers.</summary>
     /// <param name="hasData">Whether it is known where the nodes keep their data.</param>
     public WorldAbilities InContainers(bool hasData, bool isCompose)
     {
         var noData = Ability.Missing("it is not known where the nodes keep their data", "set 'data' in the target file");
         var rest = hasData ? this : DataFaults.Aggregate(this, (abilities, kind) => abilities.Except(kind, noData));
-        return !isCompose ? rest : rest
-            .WithoutFaketime("which a Compose file does not load")
-            .Except(
-                FaultKind.Membership, Ability.Missing("a Compose file has no command by which a node joins", "leave it out of --nemesis"));
+        return !isCompose ? rest : rest.Except(
+            FaultKind.Membership, Ability.Missing("a Compose file has no command by which a node joins", "leave it out of --nemesis"));
     }
 
     /// <summary>Whether any of these families is available.</summary>

@@ -25,7 +25,9 @@ internal static class WorldInjectors
     [
         new(FaultKind.Partition, OfMachine(KernelPartitionInjector.ProbeAsync), context => new KernelPartitionInjector(context.Network)),
         new(FaultKind.Packet, OfMachine(KernelPacketInjector.ProbeAsync), context => new KernelPacketInjector(context.Network)),
-        new(FaultKind.Clock, (machine, cancellation) => ClockAbility.ProbeAsync(machine.Kernel, machine.ClockMethod, FaketimeLibrary.Installed, cancellation), CommonInjectors.Clock),
+        new(FaultKind.Clock, (machine, cancellation) => machine.WhyNoFaketime is { } why
+            ? ClockAbility.ProbeWithoutFaketimeAsync(machine.Kernel, machine.ClockMethod, why, cancellation)
+            : ClockAbility.ProbeAsync(machine.Kernel, machine.ClockMethod, FaketimeLibrary.Installed, cancellation), CommonInjectors.Clock),
         new(FaultKind.Cpu, OfMachine(CpuInjector.ProbeAsync), context => new CpuInjector(context.Kernel, context.Nodes, context.System, context.Starter)),
         new(FaultKind.Memory, OfMachine(MemoryInjector.ProbeAsync), context => new MemoryInjector(context.Kernel, context.World, context.Nodes, context.Starter)),
         new(FaultKind.Disk, OfMachine(DiskInjector.ProbeAsync), context => new DiskInjector(context.Kernel, context.Nodes, context.World.DiskOf, context.Starter)),
@@ -79,4 +81,5 @@ internal sealed record InjectorFamily(FaultKind Kind, Func<AbilityProbeContext, 
 /// <param name="System">The system under test.</param>
 /// <param name="Kernel">The kernel of the machine on which the nodes will run.</param>
 /// <param name="ClockMethod">The method for clock faults.</param>
-internal sealed record AbilityProbeContext(ISystem System, IKernel Kernel, ClockMethod ClockMethod);
+/// <param name="WhyNoFaketime">Why the world cannot start nodes with libfaketime; null if it can.</param>
+internal sealed record AbilityProbeContext(ISystem System, IKernel Kernel, ClockMethod ClockMethod, string? WhyNoFaketime);

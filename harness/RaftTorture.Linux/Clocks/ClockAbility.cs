@@ -26,7 +26,20 @@ internal static class ClockAbility
         return vdso.Works || method == ClockMethod.Vdso ? vdso : Instead(vdso, await library.ProbeAsync(cancellation));
     }
 
-    private static Ability Instead(Ability vdso, Ability faketime) => faketime with { Words = $"{faketime.Words}; used because {vdso.Words}" };
+    /// <summary>Probes a world that cannot start nodes with libfaketime, so that it reports what is wrong with the vDSO.</summary>
+    /// <param name="whyNoFaketime">Completes "libfaketime, ".</param>
+    public static async Task<Ability> ProbeWithoutFaketimeAsync(
+        IKernel kernel, ClockMethod method, string whyNoFaketime, CancellationToken cancellation)
+    {
+        if (method == ClockMethod.Faketime)
+            return Ability.Missing($"it would need libfaketime, {whyNoFaketime}", "leave out --clock-method");
+        var vdso = await ProbeVdsoAsync(kernel, cancellation);
+        return vdso.Works ? vdso
+            : vdso with { Remedy = "leave it out of --nemesis, or use --world netns, which falls back to libfaketime" };
+    }
+
+    private static Ability Instead(Ability vdso, Ability faketime) =>
+        faketime with { Words = faketime.Works ? $"{faketime.Words}; used because {vdso.Words}" : $"{vdso.Words}, and {faketime.Words}" };
 
     private static async Task<Ability> ProbeVdsoAsync(IKernel kernel, CancellationToken cancellation)
     {

@@ -21,6 +21,9 @@ namespace RaftTorture.Worlds.Local;
 /// <remarks>Clients connect to the nodes directly.</remarks>
 internal sealed class LocalWorld(LocalWorldOptions options) : IWorld
 {
+    /// <summary>Nodes get no libfaketime here, because it would leave files of killed nodes in /dev/shm.</summary>
+    public const string WhyNoFaketime = "which only the netns and docker worlds load";
+
     /// <summary>Whether the kernel can end nodes with this process. Without that, the next run ends those of a killed one.</summary>
     private static readonly bool CanTie = OperatingSystem.IsLinux() && File.Exists("/usr/bin/setpriv");
 
@@ -77,10 +80,6 @@ internal sealed class LocalWorld(LocalWorldOptions options) : IWorld
             : world;
     }
 
-    /// <summary>Removes the clock faults that need libfaketime, which would leave files of killed nodes in /dev/shm.</summary>
-    public static WorldAbilities WithoutFaketime(WorldAbilities abilities) =>
-        abilities.WithoutFaketime("which only the netns and docker worlds load");
-
     /// <summary>The faults that a system supports here.</summary>
     /// <param name="asked">Crash points and clock faults are probed only if they are among these, because each starts a process.</param>
     public static async Task<WorldAbilities> AbilitiesAsync(
@@ -92,7 +91,7 @@ internal sealed class LocalWorld(LocalWorldOptions options) : IWorld
             FaultKind.Kill, FaultKind.Pause, FaultKind.Transfer, FaultKind.Snapshot, FaultKind.Membership,
             .. asked.Where(kind => kind is FaultKind.Point or FaultKind.Clock),
         ];
-        return WithoutFaketime(await WorldAbilities.ProbeAsync(system, kernel, kinds, cancellation, clockMethod))
+        return (await WorldAbilities.ProbeAsync(system, kernel, kinds, cancellation, clockMethod, WhyNoFaketime))
             .With(FaultKind.Partition, Proxies)
             .With(FaultKind.Packet, Proxies with { Words = $"{Proxies.Words}; only delay, jitter and rate" })
             .Except(FaultKind.Pause, OperatingSystem.IsWindows() ? NoPause : null);

@@ -54,7 +54,7 @@ internal sealed class LoopbackWorld : IWorld
         if (!OperatingSystem.IsLinux())
             throw new ClusterException("each node needs its own loopback address, which only Linux provides: use --world docker");
         await using var kernel = new OwnKernel();
-        var abilities = LocalWorld.WithoutFaketime(await WorldAbilities.ProbeAsync(plan, factory, kernel, cancellation));
+        var abilities = await WorldAbilities.ProbeAsync(plan, factory, kernel, cancellation, LocalWorld.WhyNoFaketime);
         foreach (var kind in Enum.GetValues<FaultKind>().Except([FaultKind.Kill, FaultKind.Pause, FaultKind.Clock, FaultKind.Point]))
             abilities = abilities.Except(kind, kind.IsAsked() ? null : NoKernel);
         return PreparedWorld.For(plan, factory, abilities, (system, runDirectory, _) =>

@@ -60,7 +60,7 @@ internal sealed class SshWorld(SshCluster cluster, WorldAbilities abilities, str
                 HostArchive.CommandOf(reference!, cluster.Hosts[0].Survey.Platform, NodeFiles.ProgramPlace), features,
                 isTokenInEnvironment: true);
             var abilities =
-                (await WorldAbilities.ProbeAsync(plan, factory, cluster, cancellation)).WithoutFaketime("which is not copied to the hosts");
+                await WorldAbilities.ProbeAsync(plan, factory, cluster, cancellation, whyNoFaketime: "which is not copied to the hosts");
             var owner = new ClusterOwner(cluster);
             return PreparedWorld.For(plan, factory, abilities, (_, directory, _) => new SshWorld(owner.Take(), abilities, directory)
             {

@@ -47,6 +47,17 @@ public sealed class FaketimeTests
     }
 
     [Test]
+    public async Task A_world_without_libfaketime_reports_why_the_vdso_cannot_be_patched()
+    {
+        var vdso = await ProbeAsync(_refuses, ClockMethod.Vdso, None);
+
+        var ability = await ClockAbility.ProbeWithoutFaketimeAsync(_refuses, ClockMethod.Auto, "which it lacks", CancellationToken.None);
+
+        Assert.That((ability.Works, ability.Words), Is.EqualTo((false, vdso.Words)));
+        Assert.That(ability.Remedy, Does.Contain("--world netns").And.Not.Contain("apt-get").And.Not.Contain("--clock-method"));
+    }
+
+    [Test]
     public async Task A_library_that_has_no_effect_is_detected_by_the_probe()
     {
         var ability = await ProbeAsync(_refuses, ClockMethod.Faketime, new FaketimeLibrary("/nowhere/libnothing.so"));
