@@ -55,6 +55,10 @@ internal sealed class ContainerEngine : IDockerEndpointAuthenticationConfigurati
     /// <summary>Podman's service implements Docker's API with differences.</summary>
     public bool IsPodman => About.Components?.Any(component => component.Name.StartsWith("Podman", StringComparison.Ordinal)) is true;
 
+    /// <summary>Whether a container that was created without a stop timeout reports one of 0, as in Podman before 4.7.</summary>
+    public bool ReportsUnsetTimeoutAsZero =>
+        IsPodman && Version.TryParse(About.Version?.Split('-', '+')[0], out var version) && version < new Version(4, 7);
+
     /// <summary>The platform of its containers, as .NET names it: <c>linux-x64</c>, <c>linux-arm64</c>.</summary>
     public string Platform => $"linux-{(About.Arch == "amd64" ? "x64" : About.Arch)}";
 

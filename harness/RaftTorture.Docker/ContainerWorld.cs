@@ -202,7 +202,7 @@ internal abstract class ContainerWorld(ContainerEngine engine, IKernel kernel, R
         {
             Data = options.Data,
             ImageId = inspected.Image,
-            StopSettings = ContainerProcess.ReadStopSettings(inspected.Config),
+            StopSettings = ContainerProcess.ReadStopSettings(inspected.Config, Engine),
         };
         _processes[node.Node] = process;
         await kernel.AskAsync(new RegisterProcessIdentity(process.Pid), cancellation);

@@ -9,6 +9,7 @@ using Docker.DotNet.Models;
 using DotNet.Testcontainers.Builders;
 using RaftTorture.Docker.Images;
 using RaftTorture.Docker.Leftovers;
+using RaftTorture.Docker.Nodes;
 using RaftTorture.Node.Tests.Security;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Files;
@@ -20,6 +21,21 @@ namespace RaftTorture.Docker.Tests;
 public sealed class ContainerEngineTests
 {
     private static readonly CancellationToken None = CancellationToken.None;
+
+    [TestCase("Podman Engine", "4.3.1", 10)]
+    [TestCase("Podman Engine", "4.6.2-rhel", 10)]
+    [TestCase("Podman Engine", "4.7.0", 1)]
+    [TestCase("Engine", "4.3.1", 1)]
+    public async Task A_stop_timeout_of_zero_is_unset_only_in_Podman_before_4_7(string component, string version, int seconds)
+    {
+        await using var fake = new FakeEngine(_ => FakeEngine.Json(
+            $$"""{"Version":"{{version}}","ApiVersion":"1.41","MinAPIVersion":"1.12","Components":[{"Name":"{{component}}"}]}"""));
+        using var engine = await ContainerEngine.ConnectAsync(fake.Address, null, CancellationToken.None);
+
+        var settings = ContainerProcess.ReadStopSettings(new() { StopTimeout = TimeSpan.Zero }, engine);
+
+        Assert.That(settings.StopTimeoutSeconds, Is.EqualTo(seconds));
+    }
 
     [TestCase("1.41", "1.12", "1.41")]
     [TestCase("1.52", "1.40", "1.44")]

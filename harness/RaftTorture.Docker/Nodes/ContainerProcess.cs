@@ -83,13 +83,13 @@ internal sealed class ContainerProcess : IWorldProcess
     /// Reads how <c>docker stop</c> would stop a container. A negative timeout means none. A timeout of 0 becomes a second, in which the
     /// node can exit.
     /// </summary>
-    public static OperationSettings ReadStopSettings(ContainerConfig? config) => new()
+    public static OperationSettings ReadStopSettings(ContainerConfig? config, ContainerEngine engine) => new()
     {
         GivenStopSignal = config?.StopSignal is "" ? null : config?.StopSignal,
         GivenStopTimeoutSeconds = (int?)config?.StopTimeout?.TotalSeconds switch
         {
             < 0 or > OperationSettings.MaxStopTimeoutSeconds => OperationSettings.MaxStopTimeoutSeconds,
-            0 => 1,
+            0 => engine.ReportsUnsetTimeoutAsZero ? null : 1,
             var seconds => seconds,
         },
     };
