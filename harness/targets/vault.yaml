@@ -28,6 +28,8 @@ config-files:
     api_addr = "http://{ip}:{port.client}"
     cluster_addr = "https://{ip}:{port.peer}"
     log_file = "{config}/vault.log"
+    # The client follows this file, which Vault would replace every 24 hours.
+    log_rotate_duration = "87600h"
     disable_mlock = true
     reporting { license { enabled = false } }
 
