@@ -1,3 +1,5 @@
+using RaftTorture.Scenarios.Faults;
+
 namespace RaftTorture.Campaigns;
 
 /// <summary>Maps the former ids of findings, which target files and trends may still have, to their ids in this validation.</summary>
@@ -15,7 +17,8 @@ internal sealed class FormerIds(ValidationLedger ledger, IReadOnlyList<KnownFind
         // Only findings with a broad id lack a trigger. A specific id, or the id of a fixed bug, must not be passed on to a new failure.
         if (known is not null && (known.Trigger is not null || replays.IsFixed(known)))
             return null;
-        return ledger.Occurrences.Select(each => each.Seen).Where(seen => seen.Id != former && seen.FormerIds.Contains(former))
+        return ledger.Occurrences.Select(each => each.Seen)
+            .Where(seen => seen.Id != former && seen.FormerIds.Any(id => FormerId.Matches(id, former)))
             .OrderByDescending(seen => seen.Harm).ThenBy(seen => seen.Id, StringComparer.Ordinal).FirstOrDefault()?.Id;
     }
 

@@ -100,7 +100,11 @@ internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
     /// <summary>Names the failure after its operation test. Lost data get one id, as their violations differ from run to run.</summary>
     /// <param name="operation">Null for a run that is not an operation test, which leaves the id as it is.</param>
     public TrialFailure In(string? operation) => operation is null ? this
-        : this with { Id = $"{operation}-{(Part?.Checker is "linearizable" or RuleOutcome.Replicas ? WrongData : Id)}", FormerIds = [] };
+        : this with
+        {
+            Id = $"{operation}-{(Part?.Checker is "linearizable" or RuleOutcome.Replicas ? WrongData : Id)}",
+            FormerIds = [.. FormerIds.Where(id => id.Contains(FormerId.Gap, StringComparison.Ordinal)).Select(id => $"{operation}-{id}")],
+        };
 
     /// <summary>Names a violation after its class, as in <c>stale-read</c>; null if there is none, or its class is unknown.</summary>
     private static string? IdOfViolation(Verdict part, Violation? violation) =>

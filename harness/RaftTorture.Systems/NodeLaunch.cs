@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
+using RaftTorture.Systems.Described;
 
 namespace RaftTorture.Systems;
 
@@ -27,6 +28,10 @@ public sealed record NodeLaunch(ImmutableArray<string> Program, ImmutableArray<s
 
     /// <summary>Whether it is the command of the system's second version, which has an image of its own.</summary>
     internal bool IsOfSecondVersion { get; init; }
+
+    /// <summary>The environment variables as <c>NAME=value</c>, the program and its arguments, without the harness's variables.</summary>
+    internal IReadOnlyList<string> Words =>
+        [.. Environment.Except(DescribedSystem.Backtraces).Select(each => $"{each.Key}={each.Value}"), .. Program, .. Arguments];
 
     /// <summary>A copy with additional environment variables. They replace those of the same name.</summary>
     public NodeLaunch With(IEnumerable<KeyValuePair<string, string>> environment) => this with { Environment = Environment.SetItems(environment) };

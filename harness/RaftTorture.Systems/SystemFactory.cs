@@ -8,6 +8,7 @@ using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Systems.Described;
 
 namespace RaftTorture.Systems;
 
@@ -196,6 +197,9 @@ public sealed record SystemContext(Plan Plan)
 
     /// <summary>The values saved during setup. Both versions of a system in one cluster share them.</summary>
     internal ConcurrentDictionary<string, string> Saved { get; } = new();
+
+    /// <summary>The secrets in the run's commands and saved values. Both versions share them.</summary>
+    internal ResponseSecrets Secrets { get; } = new();
 
     /// <summary>The number of each process's last request. Both versions share it.</summary>
     internal ConcurrentDictionary<ProcessId, long> Requests { get; } = new();

@@ -3,10 +3,12 @@ using RaftTorture.TestKit;
 
 namespace RaftTorture.EndToEnd.Tests;
 
-/// <summary>What the GitHub action uploads of a real validation.</summary>
+/// <summary>What the GitHub action uploads of a real validation or run.</summary>
 [Parallelizable]
 public class UploadTests : SweepFixture
 {
+    private const string Ordinary = "could not pass entry 7 to n3: authority mismatch: term 7 is older than term 9";
+
     private const string Secrets = """
         config-files: {a.toml: 'password = "hunter2-config"'}
         environment: {RAFT_KEY: hunter2-environment}
@@ -34,6 +36,54 @@ public class UploadTests : SweepFixture
         Assert.That(FilesWith("\"shared_key\":\"(omitted)\"", upload), Has.Some.EndsWith("moves.jsonl"));
         Assert.That(FilesWith("hunter2", upload), Is.Empty);
         Assert.That(Files(run.Store).Except(Files(upload)), Has.All.Match("/(shared|data)/|/lock$"));
+    }
+
+    [Test]
+    public async Task The_upload_of_a_run_has_no_secret_from_a_command_line_a_crash_or_a_read_value()
+    {
+        var system = Leaky(when: "self.applied > 60", ("else (200, found)", "else (200, f'{found} token=swordfish-read')"));
+        using var run = TortureRun.Start("--system", system, "--nemesis", "none", "--time-limit", "10", "--liveness-limit", "3");
+
+        var upload = await UploadOfFailureAsync(run);
+
+        Assert.That(FilesWith("token=(omitted)", upload), Has.Some.EndsWith("history.jsonl"));
+    }
+
+    [Test]
+    public async Task The_upload_of_a_validation_has_no_secret_from_a_command_line_or_a_crash()
+    {
+        using var run = TortureRun.StartValidate(Leaky(when: "self.disk.term > 4"), "--budget", "2", "--stop-at-violation");
+
+        await UploadOfFailureAsync(run);
+    }
+
+    /// <summary>A node that has secrets in its command and environment, logs them, and panics with others under a condition.</summary>
+    private string Leaky(string when, params (string Right, string Wrong)[] changes)
+    {
+        const string panic = "panic: cannot open postgres://admin:swordfish@db/x password=swordfish-line for @octocat";
+        var system = TinyRaft([
+            .. changes,
+            ("parser.parse_args()", $"parser.parse_known_args()[0]; print('{Ordinary}', *os.sys.argv, os.environ['GH_PAT'], sep='\\n')"),
+            ("def apply(self, command):", $"def apply(self, command):\n        if {when}: print('{panic}', flush=True); os._exit(2)"),
+        ]);
+        const string flags = "--requirepass, swordfish-redis, -encrypt=swordfish-consul, 'root:swordfish-dsn@tcp(db:3306)/x', --name,";
+        const string environment = "environment: {GH_PAT: swordfish-pat, ANY: swordfish-any}\n";
+        File.WriteAllText(system, File.ReadAllText(system).Replace("--name,", flags) + environment);
+        return system;
+    }
+
+    private async Task<string> UploadOfFailureAsync(TortureRun run)
+    {
+        var (exitCode, output, error) = await run.EndAsync(TimeSpan.FromMinutes(4));
+        Assert.That(exitCode, Is.EqualTo(1), output + error);
+
+        var upload = await UploadAsync(run.Store);
+
+        Assert.That(FilesWith("swordfish", upload), Is.Empty);
+        Assert.That(string.Join('\n', Files(upload)) + output + error, Does.Not.Contain("swordfish"));
+        Assert.That(FilesWith(Ordinary, upload), Has.Some.EndsWith("node.log"));
+        Assert.That(FilesWith("password=(omitted) for `@octocat`", upload), Has.Some.Match(@"findings/crash-.*\.md$"));
+        return upload;
     }
 
     /// <returns>The folder that the action would upload.</returns>

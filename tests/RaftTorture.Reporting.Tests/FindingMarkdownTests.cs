@@ -1,6 +1,7 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
+using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Findings;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
@@ -105,8 +106,8 @@ public class FindingMarkdownTests
 
     [TestCase("serve --password hunter2 --id 1", "serve --password '(omitted)' --id 1")]
     [TestCase("serve --auth-token=hunter2 --id=1", "serve '--auth-token=(omitted)' --id=1")]
-    [TestCase("UNSEAL_KEY=hunter2 MODE=a serve", "'UNSEAL_KEY=(omitted)' MODE=a serve")]
-    [TestCase("serve --join http://me:hunter2@n2", "serve --join 'http://(omitted)'")]
+    [TestCase("UNSEAL_KEY=hunter2 MODE=a serve", "'UNSEAL_KEY=(omitted)' 'MODE=(omitted)' serve")]
+    [TestCase("serve --join http://me:hunter2@n2", "serve --join 'http://me:(omitted)@n2'")]
     [TestCase("serve --no-auth --data /store/run/nodes/n1", "serve --no-auth --data nodes/n1")]
     [Platform(Exclude = "Win", Reason = "the paths are those of Unix")]
     public void A_command_line_is_stored_without_its_secrets(string command, string stored) =>
@@ -120,6 +121,60 @@ public class FindingMarkdownTests
         var text = FindingMarkdown.Render(Occurrences.FromTrial(test.Record).Single(), "<b>.yaml", "repeat it", test);
 
         Assert.That(text, Does.Contain("````\nstep 1    ``` <img src=x>").And.Not.Contain("hunter2").And.Not.Contain("<b>"));
+    }
+
+    [Test]
+    public void A_finding_of_an_earlier_version_has_no_secret_and_no_colour_in_its_title_or_timeline()
+    {
+        const string line = "\e[31mpanic\e[0m: cannot open postgres://admin:hunter2@db/x password=hunter2 now";
+        var seen = Occurrence.At("", "", "") with { Id = "a", Title = line, Story = [line], Log = [line] };
+
+        var text = FindingMarkdown.Render(seen, "etcd", "repeat it", test: null);
+
+        Assert.That(text, Does.Not.Contain("hunter2").And.Not.Contain("[31m"));
+        Assert.That(text.Split('\n').Count(each => each.EndsWith("password=(omitted) now", StringComparison.Ordinal)), Is.EqualTo(3));
+    }
+
+    [Test]
+    public void An_ordinary_log_line_is_whole_however_many_colour_codes_it_has()
+    {
+        const string line = "could not pass entry 7 to n3: authority mismatch";
+        var coloured = string.Concat(line.Select(letter => $"\e[1;32m{letter}\e[0m"));
+
+        Assert.That(RelevantLines.Of(Failed([], new LogLine("n1", 1, 11 * Second, coloured)), "n1"), Is.EqualTo([$"step 1    {line}"]));
+    }
+
+    [Test]
+    public void A_finding_fits_into_an_issue_and_keeps_both_ends_of_its_timeline([Values(3, 300, 5000)] int steps)
+    {
+        var noise = new string('\u0001', 3000);
+        string[] story = ["First.", .. Enumerable.Repeat(noise, steps), "Finding: lost."];
+        var seen = Occurrence.At("", "", "") with { Id = "a", Title = noise, Story = story, Log = story };
+
+        var text = FindingMarkdown.Render(seen, "etcd", "repeat it", test: null);
+
+        Assert.That(text, Has.Length.LessThan(65_536).And.Contain("\n1. First.").And.Contain($"\n{steps + 2}. Finding: lost."));
+        Assert.That(text, Does.EndWith("```sh\nrepeat it\n```\n"));
+    }
+
+    [TestCase("ask @octocat or @org/team.", "ask `@octocat` or `@org/team`.")]
+    [TestCase("entry #12, a/b#3|GH-4", "entry `#12`, `a/b#3`\\|`GH-4`")]
+    [TestCase("`@a` https://github.com/a/b/issues/1", "\\``@a`\\` `https://github.com/a/b/issues/1`")]
+    [TestCase("# C# @ n1", "\\# C\\# \\@ n1")]
+    public void A_mention_or_a_reference_to_an_issue_is_in_a_code_span(string text, string markdown) =>
+        Assert.That(MarkdownText.Of(text), Is.EqualTo(markdown));
+
+    [TestCase("docker", true)]
+    [TestCase("ssh", true)]
+    [TestCase("netns", false)]
+    public void The_advice_to_replay_a_power_cut_names_a_world_that_has_the_flag(string world, bool namesWorld)
+    {
+        var record = Failed([]).Record;
+        var seen = Occurrences.FromTrial(record).Single();
+
+        var disk = FindingAssumptions.Of(seen, new(seen, record with { Plan = record.Plan with { World = world } })).First().Text;
+
+        Assert.That((disk.Contains("--ext4-defaults"), disk.Contains("--world netns")), Is.EqualTo((true, namesWorld)));
     }
 
     [Test]

@@ -3,8 +3,10 @@ using System.Net;
 using Docker.DotNet.Models;
 using RaftTorture.Docker.Leftovers;
 using RaftTorture.Docker.Networks;
+using RaftTorture.Docker.Nodes;
 using RaftTorture.Linux;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Masking;
 using RaftTorture.Systems;
 using RaftTorture.Worlds;
 using RaftTorture.Worlds.Nodes;
@@ -79,10 +81,11 @@ internal sealed class ComposeWorld : ContainerWorld
             try
             {
                 var directory = Directory.CreateDirectory(Path.Combine(_options.RunDirectory, "services")).FullName;
-                await using var file = new FileStream(Path.Combine(directory, $"{service}.log"), FileMode.Append);
+                await using var file = new StreamWriter(Path.Combine(directory, $"{service}.log"), append: true);
+                await using var lines = new LogLines(line => file.WriteLine(Secrets.OmitRecognised(line)));
                 using var output = await Engine.Api.Containers.GetContainerLogsAsync(
                     id, new ContainerLogsParameters { ShowStdout = true, ShowStderr = true }, CancellationToken.None);
-                await output.CopyOutputToAsync(Stream.Null, file, file, CancellationToken.None);
+                await output.CopyOutputToAsync(Stream.Null, lines, lines, CancellationToken.None);
             }
             catch (Exception lost) when (lost.IsOfEngine())
             {

@@ -1,6 +1,7 @@
 using RaftTorture.Reporting.Sections;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Worlds.Nodes;
@@ -37,7 +38,7 @@ internal static class NodeLogs
             return null;
         var (shown, number) = (new Queue<string>(), 0);
         var after = new List<string>();
-        foreach (var line in File.ReadLines(file))
+        foreach (var line in File.ReadLines(file).Select(ColourCodes.Remove))
         {
             if (++number >= first)
                 after.Add(line);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
@@ -41,7 +42,8 @@ internal sealed class EpisodeReplay
 
     /// <summary>Whether a failure has the symptom of a known finding. An id of an earlier version has no separate symptom.</summary>
     public static bool IsSame(Replay known, EpisodeFailure failure) =>
-        (Triggers.ParseId(known.Id)?.Symptom ?? known.Id) == failure.Symptom || failure.Observed.FormerIds.Contains(known.Id);
+        (Triggers.ParseId(known.Id)?.Symptom ?? known.Id) == failure.Symptom
+        || failure.Observed.FormerIds.Any(id => FormerId.Matches(id, known.Id));
 
     /// <param name="elapsedShare">The share of the sweep's time limit that has passed.</param>
     public bool WantsTrial(double elapsedShare)

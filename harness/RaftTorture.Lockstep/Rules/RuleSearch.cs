@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
@@ -63,7 +64,8 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         from known in replays ?? []
         let tally = Tallies.First(each => each.Rule == known.Rule)
         let failures = Recorded.Where(each => each.Rule == known.Rule).Select(Blame)
-        let same = failures.Where(each => each.Failure.FormerIds.Append(each.Failure.Id).Contains(known.Id)).Select(each => each.Failure.Id)
+        let same = failures.Where(each => each.Failure.FormerIds.Append(each.Failure.Id).Any(id => FormerId.Matches(id, known.Id)))
+            .Select(each => each.Failure.Id)
         let whyKilled = known.NeedsPowerCut ? _whyKilled.GetValueOrDefault(tally.Rule) : null
         select new ReplayResult(known.Id, whyKilled is null ? tally.PassesOf(known.Trial) : 0)
         {

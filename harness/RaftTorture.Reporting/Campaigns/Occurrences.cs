@@ -83,8 +83,12 @@ public static class Occurrences
         var primary = incidents.Find(each => each.Part == first).Seen ?? (first.NodeFailures is null ? null : crashes.FirstOrDefault());
         return [.. incidents.Select(each => each.Seen).Concat(crashes).Select(seen => seen with { IsSecondary = seen != primary })];
 
-        Occurrence Named(Occurrence seen, TrialFailure failure) =>
-            seen with { Id = failure.In(operation).Id, Harm = failure.Harm, FormerIds = operation is null ? seen.FormerIds : [] };
+        Occurrence Named(Occurrence seen, TrialFailure failure) => seen with
+        {
+            Id = failure.In(operation).Id,
+            Harm = failure.Harm,
+            FormerIds = operation is null ? seen.FormerIds : failure.In(operation).FormerIds,
+        };
 
         Occurrence FromCrashInRun(NodeFailure crash) =>
             Named(FromCrash(crash, Diagnosis.StoryOf(crash, run), place), TrialFailure.FromCrash(crash)) with

@@ -1,6 +1,6 @@
-using RaftTorture.Reporting.Messages;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Nodes;
 
 namespace RaftTorture.Reporting.Findings;
@@ -28,7 +28,7 @@ internal static class RelevantLines
             .Take(node == test.Node || test.Node is null ? OfFailedNode : OfOtherNode)
             .Select(same => (Line: same.Last(), Count: same.Count())).OrderBy(each => each.Line.Number);
         return [.. chosen.Concat(report.Select(line => (Line: line, Count: 1))).Select(each =>
-            $"{test.When(each.Line.TimeNs),-8}  {Credentials.OmitFrom(LogPatterns.Shorten(each.Line.Text))}"
+            $"{test.When(each.Line.TimeNs),-8}  {LogPatterns.Shorten(Secrets.OmitRecognised(each.Line.Text))}"
             + (each.Count > 2 ? $"  (the last of {each.Count:N0})" : ""))];
     }
 

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Messages.Protocols;
+using RaftTorture.Scenarios.Masking;
 
 namespace RaftTorture.Reporting.Messages;
 
@@ -29,7 +30,7 @@ internal sealed class MessageContent
         return content is null ? null : JsonElement.Parse(content.ToJsonString());
     }
 
-    public static string Shorten(string text) => Credentials.OmitFrom(VisibleText.Of(text, MaxTextChars));
+    public static string Shorten(string text) => Credentials.CutAtFirst(VisibleText.Of(text, MaxTextChars));
 
     private JsonNode? Copy(JsonNode? value, int depth)
     {

@@ -76,13 +76,14 @@ internal sealed class NodeWatch
         if (_checkLine is not null && _finding is null)
         {
             var number = _lineCounts.AddOrUpdate(node, 1, (_, count) => count + 1);
-            if (_checkLine(new LogLine(node, number, _journal.Clock.NowNs, line, _cluster.MayFail(node))) is { } failure)
+            var logged = new LogLine(node, number, _journal.Clock.NowNs, _cluster.Secrets.OmitFrom(line), _cluster.MayFail(node));
+            if (_checkLine(logged with { Original = line }) is { } failure)
                 _finding = failure;
         }
 
         foreach (var pattern in _patterns.Where(pattern => pattern.IsMatch(line)))
         {
-            var seen = new LogLineObserved(node, LogPatterns.Shorten(line), _journal.Clock.NowNs);
+            var seen = new LogLineObserved(node, LogPatterns.Shorten(_cluster.Secrets.OmitFrom(line)), _journal.Clock.NowNs);
             ImmutableInterlocked.Update(ref _lines, lines => lines.SetItem(pattern.ToString(), seen));
         }
     }

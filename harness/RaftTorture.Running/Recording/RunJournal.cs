@@ -3,6 +3,7 @@ using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 
@@ -95,7 +96,7 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
 
     public void ReadAsAbsent(HistoryEvent completion, RawAnswer answer)
     {
-        var text = LogPatterns.Shorten($"{answer.Status} {answer.Body}".Trim());
+        var text = LogPatterns.Shorten(Secrets.OmitRecognised($"{answer.Status} {answer.Body}".Trim()));
         var absent = new AbsentAnswer(completion.Index, text, answer.RuleLine ?? 0) { Status = answer.Status };
         lock (_gate)
             directory.Try(directory.AbsentAnswers, () => _absent.Value.Append(absent));

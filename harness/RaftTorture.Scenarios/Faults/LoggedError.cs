@@ -1,13 +1,16 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Masking;
 
 namespace RaftTorture.Scenarios.Faults;
 
 /// <summary>Finds the error in a node's last log lines, and derives an id for the failure that is the same in every run.</summary>
 public static partial class LoggedError
 {
-    private const int MaxIdLength = 100, MaxLineLength = 2_000;
+    internal const int MaxIdLength = 100;
+
+    private const int MaxLineLength = 2_000;
 
     private static readonly string[] MessageFields = ["msg", "message", "@message", "Message", "error", "err"];
 
@@ -41,17 +44,15 @@ public static partial class LoggedError
     /// <summary>
     /// The failure's id, made from its error and its location. The same error during a restart counts as a different bug.
     /// </summary>
-    internal static string IdOf(NodeFailure failure)
-    {
-        if (IsHang(failure))
-            return "no-restart-hangs";
-        var report = ReportOf(failure);
-        var error = Slug(Values().Replace(report.Error, " ")) is { Length: > 0 } words ? words.TrimEnd('-') : SlugOfEnd(failure);
-        return PrefixOf(failure) + error + (report.Place is { } place ? $"-in-{SlugOfPlace(place)}" : "");
-    }
+    internal static string IdOf(NodeFailure failure) => IdOf(failure, secret: " ");
 
     /// <summary>The ids of earlier versions, which users still have under <c>expected</c> and in trends.</summary>
-    internal static string[] FormerIdsOf(NodeFailure failure) => [.. new[] { failure.FormerId, FormerIdOf(failure) }.OfType<string>()];
+    /// <remarks>Those ids had the words of secrets, which are no longer known. <see cref="FormerId.Gap"/> stands for them.</remarks>
+    internal static string[] FormerIdsOf(NodeFailure failure)
+    {
+        var withGaps = IdOf(failure, $" {FormerId.Gap} ");
+        return [.. new[] { failure.FormerId, FormerIdOf(failure), withGaps == IdOf(failure) ? null : withGaps }.OfType<string>()];
+    }
 
     /// <summary>Whether an id has only a signal or an exit code, so that all crashes without a message share it.</summary>
     internal static bool IsBareId(string id) => BareId().IsMatch(id);
@@ -61,7 +62,9 @@ public static partial class LoggedError
 
     /// <summary>The id in the format used before ids included a location.</summary>
     internal static string FormerIdOf(NodeFailure failure) => PrefixOf(failure)
-        + ((FindLine(failure.Log ?? []) ?? MatchedLine(failure)) is { } line ? Slug(MessageOf(line)) : SlugOfEnd(failure));
+        + ((FindLine(failure.Log ?? []) ?? MatchedLine(failure)) is { } line
+            ? Slug(MessageOf(line).Replace(Credentials.Omitted, $" {FormerId.Gap} "))
+            : SlugOfEnd(failure));
 
     /// <summary>Such as "A node exited unexpectedly (SIGABRT) in log.c:append: Assertion 'n' failed."</summary>
     /// <param name="subject">Stands for the node.</param>
@@ -71,6 +74,7 @@ public static partial class LoggedError
         if (IsHang(failure))
             return $"{subject} failed to restart{circumstances}: it ran, but did not become ready.";
         var ((error, place), code) = (ReportOf(failure), failure.ExitCode);
+        error = ColourCodes.Remove(error);
         var what = failure.IsAtStart ? "failed to restart" : code is null && error != "" ? "logged a failure" : "exited unexpectedly";
         var how = code is not null && (error == "" || NodeExit.IsCrash(code.Value)) ? $" ({HowEnded(code)})" : "";
         return $"{subject} {what}{how}{(place is null ? "" : $" in {place}")}{circumstances}{(error == "" ? "." : $": {error}")}";
@@ -85,6 +89,17 @@ public static partial class LoggedError
     /// <summary>Truncates a line before regular expressions see it, because they backtrack.</summary>
     internal static string Start(string line) =>
         line.Length <= MaxLineLength ? line : line[..(char.IsHighSurrogate(line[MaxLineLength - 1]) ? MaxLineLength - 1 : MaxLineLength)];
+
+    /// <param name="secret">What takes the place of each omitted secret.</param>
+    private static string IdOf(NodeFailure failure, string secret)
+    {
+        if (IsHang(failure))
+            return "no-restart-hangs";
+        var report = ReportOf(failure);
+        var words = Slug(Values().Replace(report.Error, " ").Replace(Credentials.Omitted, secret));
+        var error = words is "" ? SlugOfEnd(failure) : words.TrimEnd('-');
+        return PrefixOf(failure) + error + (report.Place is { } place ? $"-in-{SlugOfPlace(place)}" : "");
+    }
 
     private static bool IsHang(NodeFailure failure) => failure is { IsAtStart: true, ExitCode: null, HasEnded: false };
 

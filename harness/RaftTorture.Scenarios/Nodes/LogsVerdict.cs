@@ -52,15 +52,15 @@ public static partial class LogsVerdict
         foreach (var read in JoinRustPanics(lines))
         {
             count++;
-            var isOwnMatch = fail.Exists(pattern => pattern.IsMatch(read.Text));
+            var isOwnMatch = fail.Exists(pattern => pattern.IsMatch(Searched(read)));
             var report = checks.DefaultPatterns && erlang.Add(read) is { } crash && !isOwnMatch ? crash : (LogLine?)null;
             var line = report ?? read;
-            var start = line.Text.AsSpan(0, Math.Min(line.Text.Length, MaxSearched));
+            var start = Searched(line).AsSpan(0, Math.Min(Searched(line).Length, MaxSearched));
             var isOwnReport = MemoryErrors.BeginsSanitizerReport(line.Text);
             var isInexcusable = line.IsExcused && MemoryErrors.IsReportedIn(line.Text);
             var isMatch = isOwnMatch || report is not null
                 || (checks.DefaultPatterns && (isOwnReport || isInexcusable || Failure().IsMatch(start)));
-            if (!isMatch || ignore.Exists(pattern => pattern.IsMatch(line.Text)))
+            if (!isMatch || ignore.Exists(pattern => pattern.IsMatch(Searched(line))))
                 continue;
             if (line.IsExcused && !isInexcusable)
             {
@@ -149,7 +149,7 @@ public static partial class LogsVerdict
         {
             if (held is { } other && other.Node != line.Node)
                 yield return other;
-            var next = held is { } panic && panic.Node == line.Node ? panic with { Text = $"{panic.Text} {line.Text}" } : line;
+            var next = held is { } panic && panic.Node == line.Node ? Join(panic, line) : line;
             held = next == line && BeginsRustPanic(line) ? line : null;
             if (held is null)
                 yield return next;
@@ -158,6 +158,12 @@ public static partial class LogsVerdict
         if (held is { } last)
             yield return last;
     }
+
+    private static LogLine Join(LogLine first, LogLine next) =>
+        first with { Text = $"{first.Text} {next.Text}", Original = $"{Searched(first)} {Searched(next)}" };
+
+    /// <summary>Patterns see what the node has written, so that an omitted secret never changes the verdict.</summary>
+    private static string Searched(LogLine line) => line.Original ?? line.Text;
 
     private static bool BeginsRustPanic(LogLine line) =>
         line.Text.EndsWith(':') && line.Text.Contains(" panicked at ", StringComparison.Ordinal);
@@ -187,7 +193,7 @@ public static partial class LogsVerdict
             var isStart = ErlangCrash.IsStart(line.Text);
             if (!isStart && !isBegun)
                 return null;
-            var report = isStart ? line : begun with { Text = $"{begun.Text} {line.Text.Trim()}" };
+            var report = isStart ? line : Join(begun, line with { Text = line.Text.Trim(), Original = line.Original?.Trim() });
             if (!ErlangCrash.IsIncomplete(report.Text))
                 return ErlangCrash.IsBug(report.Text) ? report : null;
             _begun[line.Node] = report;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Nodes;
@@ -47,7 +48,11 @@ public sealed record NodeChecks
 /// <param name="Number">In the node's log, from 1.</param>
 /// <param name="TimeNs">When the harness read it, nanoseconds since the run started.</param>
 /// <param name="IsExcused">Whether the node was allowed to fail at that time, for example because a fault had broken its disk.</param>
-public readonly record struct LogLine(string Node, int Number, long TimeNs, string Text, bool IsExcused = false);
+public readonly record struct LogLine(string Node, int Number, long TimeNs, string Text, bool IsExcused = false)
+{
+    /// <summary>The line before its secrets were omitted from <see cref="Text"/>; null if it has none. Only patterns may see it.</summary>
+    internal string? Original { get; init; }
+}
 
 /// <summary>Regular expressions for log lines.</summary>
 public static class LogPatterns
@@ -68,9 +73,12 @@ public static class LogPatterns
         }
     }
 
-    /// <summary>The start of a line, short enough for a message.</summary>
-    public static string Shorten(string line) =>
-        line.Length <= MaxQuoted ? line : $"{line[..(char.IsHighSurrogate(line[MaxQuoted - 1]) ? MaxQuoted - 1 : MaxQuoted)]}…";
+    /// <summary>The start of a line without its colour codes, short enough for a message.</summary>
+    public static string Shorten(string line)
+    {
+        line = ColourCodes.Remove(line);
+        return line.Length <= MaxQuoted ? line : $"{line[..(char.IsHighSurrogate(line[MaxQuoted - 1]) ? MaxQuoted - 1 : MaxQuoted)]}…";
+    }
 
     /// <summary>Matches the errors that every node sees when a peer or a client is down or cut off.</summary>
     public static Regex LostConnection() => CrashReport.LostConnection();

@@ -43,7 +43,7 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
 
     public string? AnsweredBy { get; private set; }
 
-    public string Command => string.Join(' ', command);
+    public string Command => string.Join(' ', errors.Secrets.Show(command));
 
     public bool HasAnswered { get; private set; }
 
@@ -73,12 +73,13 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
         var request = ReadsLocally && operation.F == Functions.Read ? $"{ClientProgramProtocol.LocalRead} {operation.Key}"
             : syntax is null ? ClientProgramProtocol.Request(operation)
             : ClientProgramProtocol.Request(operation, syntax);
+        errors.Secrets.NoteSent(operation);
         var (answer, why, isSent) = await AskAsync(request, deadline);
         var completion = answer is not null ? ClientProgramProtocol.Completion(operation, answer, syntax)
             : isSent ? OperationSyntax.Unclear(operation, why)
             : new Completion.Fail(why);
         Space?.Record(operation, completion);
-        return completion;
+        return errors.Secrets.OmitFrom(operation, completion);
     }
 
     /// <summary>Sends a line and waits for the answer. A leading <c>@node</c> goes to <see cref="AnsweredBy"/>.</summary>
@@ -97,7 +98,7 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
             HasAnswered = true;
             if (answer.TrimStart().Split(' ', 2) is [['@', .. var source], var rest])
                 (AnsweredBy, answer) = (RedirectResolver.NodeOf(source, Nodes)?.Node, rest);
-            return (answer, "", true);
+            return (ClientProgramProtocol.IsError(answer) ? errors.Secrets.OmitFrom(answer) : answer, "", true);
         }
         catch (Exception silent) when (silent is IOException or OperationCanceledException)
         {
@@ -116,7 +117,7 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
             return "";
         program.KillTree();
         // A process that it left behind may keep the stream open.
-        var stderr = await Task.WhenAny(_stderr, Task.Delay(StderrTimeout)) == _stderr ? await _stderr : "";
+        var stderr = await Task.WhenAny(_stderr, Task.Delay(StderrTimeout)) == _stderr ? errors.Secrets.OmitFrom(await _stderr) : "";
         program.Dispose();
         errors.PrintOnce(stderr);
         return stderr;
@@ -143,6 +144,7 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
     private Process Start()
     {
         var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
+        errors.Secrets.Learn(command);
         var program = Process.Start(start)!;
         _stderr = ClientErrorOutput.ReadAsync(program.StandardError);
         return program;
@@ -252,6 +254,9 @@ internal sealed class ClientErrorOutput
     private const int MaxLines = 200;
 
     private readonly ConcurrentDictionary<string, bool> _printed = new();
+
+    /// <summary>What is omitted from that output, and from the programs' answers.</summary>
+    public ResponseSecrets Secrets { get; init; } = new();
 
     /// <returns>The last lines, when the program has ended.</returns>
     public static async Task<string> ReadAsync(StreamReader from)

@@ -9,6 +9,7 @@ using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems.Http;
@@ -31,7 +32,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         ImmutableSortedDictionary<string, string>.Empty.Add("RUST_BACKTRACE", "1").Add("RUST_LIB_BACKTRACE", "0");
 
     private readonly ConcurrentDictionary<(string Node, IPAddress Address), RoleQuery> _roles = new();
-    private readonly ClientErrorOutput _clientErrorOutput = new();
+    private readonly ClientErrorOutput _clientErrorOutput = new() { Secrets = target.Run.Secrets };
     private readonly DescriptionMonitor _monitor = new();
     private readonly SpaceShortage _space = new();
     private readonly MemberListReader _memberLists = new();
@@ -280,6 +281,8 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
     public void Starting(string node) => _loggedLeader?.Starting(node);
 
+    public Secrets Secrets => target.Run.Secrets;
+
     public void Logged(string node, string line) => _loggedLeader?.Logged(node, line, _monitor);
 
     public string? WhyNoStatus(NodeEndpoint endpoint) => target.LeaderLines is { } lines
@@ -407,6 +410,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         Workload = context.Plan.Workload,
         SharedDirectory = context.RunDirectory is { } run ? Path.Combine(run, "shared") : null,
         Saved = context.Saved,
+        Secrets = context.Secrets,
         Requests = context.Requests,
         Replacements = context.Replacements,
     };
@@ -529,7 +533,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         ImmutableArray<string> command = [.. NodeWords.Fill(step, target, node, all)];
         var start = Stopwatch.GetTimestamp();
         CommandResult result;
-        while ((result = await ExternalProgram.TryRunAsync(command, ReadyPatience, cancellation)).WhyFailed is { } why)
+        while ((result = await target.Run.TryRunAsync(command, ReadyPatience, cancellation)).WhyFailed is { } why)
         {
             if (Stopwatch.GetElapsedTime(start) > ReadyPatience)
                 throw new ClusterException($"{what} did not succeed within {ReadyPatience.TotalSeconds} s: {why}");
@@ -538,8 +542,8 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
         foreach (var (name, location) in target.Saved)
         {
-            if (location.From(result.Output) is { Length: > 0 } value)
-                target.Run.Saved.TryAdd(name, value);
+            if (location.From(result.Output) is { Length: > 0 } value && target.Run.Saved.TryAdd(name, value))
+                target.Run.Secrets.Learn(name, value);
         }
     }
 

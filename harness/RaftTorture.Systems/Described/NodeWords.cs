@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Running;
 
 namespace RaftTorture.Systems.Described;
 
@@ -128,4 +129,15 @@ internal sealed record RunWords
 
     /// <summary>The last <c>{request}</c> number of each process. One counter covers the process's clients for all nodes.</summary>
     public ConcurrentDictionary<ProcessId, long> Requests { get; init; } = new();
+
+    /// <inheritdoc cref="SystemContext.Secrets"/>
+    public ResponseSecrets Secrets { get; init; } = new();
+
+    /// <summary>Runs a command of the target file. If it fails, the reason has no secrets.</summary>
+    public async Task<CommandResult> TryRunAsync(IReadOnlyList<string> command, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        Secrets.Learn(command);
+        var result = await ExternalProgram.TryRunAsync(command, timeout, cancellationToken).ConfigureAwait(false);
+        return result.WhyFailed is { } why ? result with { WhyFailed = Secrets.OmitFrom(why) } : result;
+    }
 }

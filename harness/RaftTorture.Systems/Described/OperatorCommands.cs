@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using RaftTorture.Kv.Api;
-using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Systems.Http;
@@ -143,7 +142,7 @@ internal sealed class CommandAdminApi(TargetFile target, NodeEndpoint endpoint, 
         string[] command = [.. NodeWords.FillFor(member, arguments, target, endpoint, all)];
         var why = target.OperatorCalls.TryGetValue(name, out var call) ? await WhyCallFailedAsync(call, member, cancellation)
             : target.ClientCommands.Contains(name) ? await WhyRefusedAsync(command[0], cancellation)
-            : (await ExternalProgram.TryRunAsync(command, Timeout, cancellation)).WhyFailed;
+            : (await target.Run.TryRunAsync(command, Timeout, cancellation)).WhyFailed;
         if (why is null && name == OperatorCommands.Snapshot)
             Monitor?.RecordSnapshotCommand();
         return why is null ? new AdminReply.Ok() : new AdminReply.Unknown($"'{name}' of 'operator': {why}");

@@ -4,6 +4,7 @@ using System.Net.Http.Headers;
 using System.Net.Sockets;
 using Google.Protobuf.Reflection;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Masking;
 
 namespace RaftTorture.Systems.Http;
 
@@ -130,7 +131,8 @@ internal abstract record HttpOutcome
         public string Quote()
         {
             var body = UndecodedCoding is null ? Body : $"with a body in the encoding '{UndecodedCoding}', which could not be decoded";
-            var line = $"{GrpcStatus.Format(Status)} {body}".ReplaceLineEndings(" ").Trim();
+            var start = body[..Math.Min(body.Length, 10 * MaxQuoted)]; // A secret that the quotation cuts must still be recognised.
+            var line = Secrets.OmitRecognised($"{GrpcStatus.Format(Status)} {start}".ReplaceLineEndings(" ").Trim());
             return line.Length <= MaxQuoted ? line : line[..MaxQuoted] + "...";
         }
 

@@ -7,6 +7,7 @@ using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
@@ -74,7 +75,7 @@ public sealed class MaelstromCluster : ICluster
     {
         if (plan.System == Plan.ReferenceSystem)
             throw new PlanException("the maelstrom world runs programs that speak Maelstrom's protocol: name one with --bin");
-        var command = string.Join(' ', plan.NodeArguments.Prepend(MaelstromProgram.Locate(plan.System)));
+        var command = string.Join(' ', Secrets.OmitFromCommand([MaelstromProgram.Locate(plan.System), .. plan.NodeArguments]));
         return new PreparedWorld(command, WhyNot, (runDirectory, runId) =>
             new MaelstromCluster(MaelstromOptions.Of(plan, runDirectory, runId) with { Say = Console.Error.WriteLine }));
     }

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Nodes;
 
 namespace RaftTorture.Worlds.Nodes;
@@ -58,6 +59,9 @@ internal sealed partial class NodeLog : IDisposable
     /// The file of excused lines, whose errors are not findings. Each entry has the first and last line number of a range.
     /// </summary>
     private readonly Lazy<StreamWriter> _excused;
+
+    /// <summary>The file of lines from which secrets were omitted. Each entry has a line number and the line as it was.</summary>
+    private readonly Lazy<StreamWriter> _originals;
     private (string? Line, int Rank, int UntilLine) _reason;
     private bool _hasEnded;
     private bool _isOutputComplete;
@@ -65,13 +69,19 @@ internal sealed partial class NodeLog : IDisposable
     private long _notedAt;
     private int _lines;
 
-    public NodeLog(string path) =>
-        (_path, _file, _times, _excused) = (path, Open(path), Open(TimesOf(path)), new(() => Open(ExcusedOf(path))));
+    public NodeLog(string path)
+    {
+        (_path, _file, _times) = (path, Open(path), Open(TimesOf(path)));
+        (_excused, _originals) = (new(() => Open(ExcusedOf(path))), new(() => Open(OriginalsOf(path))));
+    }
 
     /// <summary>The machine's monotonic clock.</summary>
     public static long ClockNs => (long)(Stopwatch.GetTimestamp() * (1e9 / Stopwatch.Frequency));
 
-    /// <summary>Receives every line as well.</summary>
+    /// <summary>What is omitted from the file and from all messages.</summary>
+    public Secrets Secrets { get; init; } = new();
+
+    /// <summary>Receives every line as well, with its secrets.</summary>
     public Action<string>? Echo { get; init; }
 
     /// <summary>Whether a line is excused, because the node is allowed to fail at this moment.</summary>
@@ -127,25 +137,7 @@ internal sealed partial class NodeLog : IDisposable
         return CrashReport.Find(output, exitCode);
     }
 
-    public void Write(string line)
-    {
-        Echo?.Invoke(line);
-        lock (_gate)
-        {
-            WriteToFile(line);
-            KeepOutput(line);
-            if (_hasEnded || _lines > _reason.UntilLine)
-                _reason = default; // The error is from an earlier process, or too old.
-            _hasEnded = line.StartsWith(EndOf, StringComparison.Ordinal);
-            if (IsStackFrame(line))
-                return;
-            if (LoggedError.Rank(line) is > 0 and var rank && rank >= _reason.Rank)
-                _reason = (line, rank, _lines + (rank > 1 ? MaxLinesAfterPanic : MaxLinesAfterError));
-            _tail.Enqueue(line);
-            if (_tail.Count > TailLines)
-                _tail.Dequeue();
-        }
-    }
+    public void Write(string line) => Add(line);
 
     /// <summary>Records that errors in a range of lines are not findings.</summary>
     public void Excuse(int first, int last)
@@ -166,14 +158,16 @@ internal sealed partial class NodeLog : IDisposable
             .SelectMany(range => Enumerable.Sequence(range.First, range.Second, 1))
             .ToHashSet();
         var times = new Queue<(long ClockNs, long Line)>(ReadPairs(TimesOf(path)));
+        var originals = ReadOriginals(path);
         var (number, timeNs) = (0, 0L);
         foreach (var text in File.Exists(path) ? File.ReadLines(path) : [])
         {
             number++;
             while (times.TryPeek(out var next) && next.Line <= number)
                 timeNs = times.Dequeue().ClockNs - startNs;
+            var line = new LogLine(node, number, timeNs, text, excused.Contains(number)) { Original = originals.GetValueOrDefault(number) };
             if (!IsOwn(text))
-                yield return new LogLine(node, number, timeNs, text, excused.Contains(number));
+                yield return line;
         }
     }
 
@@ -197,8 +191,7 @@ internal sealed partial class NodeLog : IDisposable
                 continue;
             }
 
-            (var line, begun) = (begun + read, "");
-            Write(line);
+            (var line, begun) = (Add(begun + read), "");
             if (move >= 0 && LinesOfMoves.Count < MaxLinesOfMoves)
                 LinesOfMoves.Enqueue((move, LogPatterns.Shorten(line)));
         }
@@ -213,8 +206,8 @@ internal sealed partial class NodeLog : IDisposable
         {
             _file.Dispose();
             _times.Dispose();
-            if (_excused.IsValueCreated)
-                _excused.Value.Dispose();
+            foreach (var file in new[] { _excused, _originals }.Where(file => file.IsValueCreated))
+                file.Value.Dispose();
         }
     }
 
@@ -232,6 +225,20 @@ internal sealed partial class NodeLog : IDisposable
     private static string TimesOf(string path) => $"{path}.times";
 
     private static string ExcusedOf(string path) => $"{path}.excused";
+
+    private static string OriginalsOf(string path) => $"{path}.secrets";
+
+    private static Dictionary<int, string> ReadOriginals(string path)
+    {
+        var originals = new Dictionary<int, string>();
+        foreach (var entry in File.Exists(OriginalsOf(path)) ? File.ReadLines(OriginalsOf(path)) : [])
+        {
+            if (entry.Split(' ', 2) is [var left, var line] && int.TryParse(left, CultureInfo.InvariantCulture, out var number))
+                originals[number] = line;
+        }
+
+        return originals;
+    }
 
     private static IEnumerable<(long First, long Second)> ReadPairs(string path) => Pairs(File.Exists(path) ? File.ReadLines(path) : []);
 
@@ -254,6 +261,30 @@ internal sealed partial class NodeLog : IDisposable
         return new StreamWriter(file) { AutoFlush = true };
     }
 
+    /// <returns>The line without its secrets.</returns>
+    private string Add(string original)
+    {
+        Echo?.Invoke(original);
+        var line = Secrets.OmitFrom(original);
+        lock (_gate)
+        {
+            WriteToFile(line, original);
+            KeepOutput(line);
+            if (_hasEnded || _lines > _reason.UntilLine)
+                _reason = default; // The error is from an earlier process, or too old.
+            _hasEnded = line.StartsWith(EndOf, StringComparison.Ordinal);
+            if (IsStackFrame(line))
+                return line;
+            if (LoggedError.Rank(line) is > 0 and var rank && rank >= _reason.Rank)
+                _reason = (line, rank, _lines + (rank > 1 ? MaxLinesAfterPanic : MaxLinesAfterError));
+            _tail.Enqueue(line);
+            if (_tail.Count > TailLines)
+                _tail.Dequeue();
+        }
+
+        return line;
+    }
+
     /// <summary>Keeps the end of the output of the last process.</summary>
     private void KeepOutput(string line)
     {
@@ -272,11 +303,13 @@ internal sealed partial class NodeLog : IDisposable
             _outputChars -= _output.Dequeue().Length + 1;
     }
 
-    private void WriteToFile(string line) => TryWrite(() =>
+    private void WriteToFile(string line, string original) => TryWrite(() =>
     {
         _file.WriteLine(line.Replace('\r', ' ')); // A reader would count two lines.
         _lines++;
-        if (IsExcused(line))
+        if (line != original)
+            _originals.Value.WriteLine($"{_lines} {original.Replace('\r', ' ')}");
+        if (IsExcused(original))
             Excuse(_lines, _lines);
         if (_lines > 1 && Stopwatch.GetElapsedTime(_notedAt) < NoteInterval)
             return;

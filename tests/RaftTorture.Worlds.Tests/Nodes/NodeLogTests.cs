@@ -1,3 +1,5 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Nodes;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Nodes;
 
@@ -24,6 +26,23 @@ public sealed class NodeLogTests
         Assert.That(NodeLog.FirstLineAfter(file, 0), Is.EqualTo(1));
         Assert.That(NodeLog.FirstLineAfter(file, long.MaxValue), Is.Null);
         directory.Delete(recursive: true);
+    }
+
+    [Test]
+    public void A_secret_is_omitted_from_the_log_but_patterns_still_see_it()
+    {
+        using var directory = new TemporaryDirectory();
+        var file = Path.Combine(directory.Path, "node.log");
+        using (var log = new NodeLog(file))
+        {
+            log.Write("one");
+            log.Write("refuses token=stale");
+        }
+
+        var verdict = LogsVerdict.Check(new() { Fail = ["token=stale"] }, NodeLog.Read(file, "n1", startNs: 0))!;
+
+        Assert.That(File.ReadAllLines(file), Is.EqualTo(["one", "refuses token=(omitted)"]));
+        Assert.That((verdict.Validity, verdict.Summary.Contains("stale")), Is.EqualTo((Validity.Invalid, false)));
     }
 
     [Test]

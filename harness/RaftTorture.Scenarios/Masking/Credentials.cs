@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace RaftTorture.Reporting.Messages;
+namespace RaftTorture.Scenarios.Masking;
 
 /// <summary>Recognises credentials by their names, because reports are attached to issues and uploaded by CI.</summary>
 internal static partial class Credentials
@@ -11,7 +11,10 @@ internal static partial class Credentials
     private const string Words = $"auth|bearer|cookie|token|secret|pass(w|phrase|code)|pwd|credential|signature|hmac|jwt|{Short}|{Keys}";
 
     /// <summary>These count only as whole words of a name: in <c>db_pass</c> and <c>dbPass</c>, but not in <c>bypass</c>.</summary>
-    private const string Short = $"{WordEdge}(pass|pw|psk|creds?|otp){WordEdge}";
+    private const string Short = $"({WordEdge}(pass|pw|psk|creds?|otp|pat|encrypt)|{Glued}pass){WordEdge}";
+
+    /// <summary>What programs write before "pass" without a separator, as Redis does in <c>requirepass</c>.</summary>
+    private const string Glued = "(require|master|store|key|root|admin|user|db|ssh|pg)";
 
     private const string WordEdge = "(?-i:(?<![A-Za-z])|(?![A-Za-z])|(?<=[a-z])(?=[A-Z]))";
 
@@ -26,13 +29,14 @@ internal static partial class Credentials
     /// </summary>
     public static bool IsHeader(string name) => HeaderWord().IsMatch(name);
 
-    /// <summary>Cuts text after the first name of a credential that a value follows, as in <c>AUTH x</c> or <c>?token=x</c>.</summary>
+    /// <summary>Cuts a message between nodes after the first name of a credential that a value follows, as in <c>AUTH x</c>.</summary>
     /// <remarks>It also cuts before Base64 that contains such a name, because Go writes nested messages that way.</remarks>
-    public static string OmitFrom(string text)
+    public static string CutAtFirst(string text)
     {
         if (Base64().Matches(text).FirstOrDefault(run => Assignment().IsMatch(Decode(run.Value))) is { } encoded)
             text = text[..encoded.Index] + Omitted;
-        return Assignment().Match(text) is { Success: true } name ? text[..(name.Index + name.Length)] + Omitted : text;
+        return Secrets.OmitRecognised(
+            Assignment().Match(text) is { Success: true } name ? text[..(name.Index + name.Length)] + Omitted : text);
 
         static string Decode(string base64) => Encoding.Latin1.GetString(Convert.FromBase64String(base64));
     }
