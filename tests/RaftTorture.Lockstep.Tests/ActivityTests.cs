@@ -47,6 +47,17 @@ public sealed class ActivityTests
     public void A_released_activity_keeps_its_triggers_settings_and_prerequisites(string id, string[] recorded) =>
         Assert.That(Describe(Episode.Parse(id)), Is.EqualTo(recorded));
 
+    [Test]
+    public void A_simpler_episode_lacks_the_class_that_it_removes_from_the_trigger()
+    {
+        var replacements =
+            from activity in Activity.All
+            from each in activity.Simpler
+            select (Has: activity.Trigger.HasFlag(each.Without), Keeps: TriggerOf(Episode.Parse(each.Episode)).HasFlag(each.Without));
+
+        Assert.That(replacements, Is.Not.Empty.And.All.EqualTo((true, false)));
+    }
+
     private static IEnumerable<string> Describe(Episode episode)
     {
         var activity = episode.Activity;

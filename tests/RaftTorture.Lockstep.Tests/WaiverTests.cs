@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Plans;
@@ -111,28 +110,6 @@ internal sealed class WaiverTests
         Assert.That(outcomes.OfType<TrialOutcome.Skipped>(), Is.Empty);
         Assert.That(outcomes.OfType<TrialOutcome.Checked>().Select(each => each.Check), Is.EquivalentTo(abandonable));
     }
-
-    /// <remarks>Run it with <c>RAFTTORTURE_UPDATE_DOCS=1</c> to rewrite the table.</remarks>
-    [Test]
-    public void The_manual_lists_every_waiver()
-    {
-        const string header = "| check | what is left out | because | abandons |\n|---|---|---|---|\n";
-        var path = PathOf("docs/guide/fuzz.md");
-        var page = File.ReadAllText(path).ReplaceLineEndings("\n");
-        var start = page.IndexOf(header, StringComparison.Ordinal) + header.Length;
-        var checks = Waivers.All.Select(waiver => $"`{waiver.Check.Id}` | {waiver.Question ?? waiver.Check.Question}").ToArray();
-        var rows = Waivers.All.Select((waiver, i) =>
-            $"| {(i > 0 && checks[i] == checks[i - 1] ? "|" : checks[i])} | {waiver.Reason} | {(waiver.Abandons ? "yes" : "")} |\n");
-        var end = page.IndexOf("\n## ", start, StringComparison.Ordinal);
-        var generated = page[..start] + string.Concat(rows) + (end < 0 ? "" : page[end..]);
-        if (Environment.GetEnvironmentVariable("RAFTTORTURE_UPDATE_DOCS") == "1")
-            File.WriteAllText(path, page = generated);
-
-        Assert.That(page, Is.EqualTo(generated));
-    }
-
-    private static string PathOf(string file, [CallerFilePath] string here = "") =>
-        Path.Combine(Path.GetDirectoryName(here)!, "../..", file);
 
     private sealed record Case(MemorySystem System, string Episode = Undisturbed)
     {

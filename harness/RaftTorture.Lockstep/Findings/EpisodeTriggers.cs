@@ -25,7 +25,9 @@ internal static class EpisodeTriggers
     public static ImmutableArray<Episode>? Without(ImmutableArray<Episode> episodes, TriggerClass single)
     {
         ImmutableArray<Episode> weaker = [.. episodes.Select(each => Of(each).HasFlag(single) ? Without(each, single).Normalize() : each)];
-        return weaker.Any(each => Of(each).WithoutImplied().HasFlag(single) || Episode.WhyInvalid($"{each}") is not null) ? null : weaker;
+        var keepsClass = weaker.Any(each => Of(each).WithoutImplied().HasFlag(single));
+        var isInvalid = weaker.Any(each => Episode.WhyInvalid($"{each}") is not null);
+        return keepsClass || isInvalid ? null : weaker;
     }
 
     /// <summary>Removes the faults and settings that the activity cannot have, and a limit for crashes that it no longer needs.</summary>
@@ -46,8 +48,9 @@ internal static class EpisodeTriggers
         var parts = episode.Faults.Select(each => Of(each, limit)).Append(Of(episode.Activity, limit))
             .Concat(episode.Start.Settings.Select(each => OfSetting(each.Name, each.Value)));
         var classes = parts.Aggregate(None, (all, each) => all | each);
-        var worst = limit <= CrashLimit.Kill ? Restart : classes.WithImplied() & (PowerCut | Restart);
-        return limit == CrashLimit.Any || (classes & Triggers.Crashes) == None ? classes : (classes & ~Triggers.Crashes) | worst;
+        var hasLimitedCrashes = limit != CrashLimit.Any && (classes & Triggers.Crashes) != None;
+        var allowedCrashes = limit <= CrashLimit.Kill ? Restart : classes.WithImplied() & (PowerCut | Restart);
+        return hasLimitedCrashes ? (classes & ~Triggers.Crashes) | allowedCrashes : classes;
     }
 
     /// <summary>Classifies a fault. Without its crashes, a disk fault still isolates another node, which is usually the leader.</summary>
@@ -55,34 +58,9 @@ internal static class EpisodeTriggers
         limit == CrashLimit.None && Of(fault) is TornWrite or DiskError ? LeaderChange : Of(fault);
 
     /// <summary>Classifies an activity. Without its crashes, a recovery still isolates the leader.</summary>
-    private static TriggerClass Of(Activity activity, CrashLimit limit) => limit != CrashLimit.None ? Of(activity)
+    private static TriggerClass Of(Activity activity, CrashLimit limit) => limit != CrashLimit.None ? activity.Trigger
         : activity is { IsRecovery: true, IsFirstStart: false } ? LeaderChange
-        : Of(activity) & ~Triggers.Crashes;
-
-    private static TriggerClass Of(Activity activity) => activity.Id switch
-    {
-        "install-snapshot/large" => SnapshotInstall | LargeWrites,
-        "catch-up/far-behind" => LogCatchUp | LargeWrites,
-        "recovery/torn" => TornWrite,
-        "recovery/killed" => Restart,
-        "forward/lost-reply" => NetworkFault,
-        "slow-link/disk" => SnapshotInstall | StalledFsync,
-        "uptime/elections" => LeaderChange,
-        _ when activity.TestsScale => (activity.NeedsSnapshots ? SnapshotInstall : 0) | OfCommand(activity.Command) | activity.Name switch
-        {
-            Activity.LargeStateName => TriggerClass.LargeState | PowerCut,
-            Activity.SlowLinkName => SlowLink,
-            _ => LongUptime | PowerCut,
-        },
-        _ when activity.Name is "election" or "failover" or "forward" or "read" => LeaderChange,
-        _ => (activity.HasConflict ? LogConflict : None) | OfCommand(activity.Command) | activity.Name switch
-        {
-            "install-snapshot" => SnapshotInstall,
-            "catch-up" => LogCatchUp,
-            "take-snapshot" => PowerCut,
-            _ => None,
-        },
-    };
+        : activity.Trigger & ~Triggers.Crashes;
 
     private static TriggerClass OfSetting(string name, string value) => name switch
     {
@@ -92,20 +70,12 @@ internal static class EpisodeTriggers
         _ => EarlierEvent.All.Where(each => value.Split('+').Contains(each.Name)).Aggregate(None, (all, each) => all | each.Trigger),
     };
 
-    private static TriggerClass OfCommand(string? command) => command switch
-    {
-        Commands.Snapshot => Snapshot,
-        Commands.Transfer => LeadershipTransfer,
-        Commands.Remove => MembershipChange,
-        _ => None,
-    };
-
     private static Episode Without(Episode episode, TriggerClass single) => single switch
     {
         TornWrite or DiskError => episode with { Start = episode.Start.WithWorstCrash(CrashLimit.PowerCut) },
         PowerCut => episode with { Start = episode.Start.WithWorstCrash(CrashLimit.Kill) },
         Restart => WithoutFaults(episode with { Start = episode.Start.WithWorstCrash(CrashLimit.None) }, PowerCut),
-        LogCatchUp => episode.Faults.IsEmpty ? episode with { Activity = Find("walk/three") } : episode,
+        LogCatchUp => episode.Faults.IsEmpty ? episode with { Activity = Episode.Parse("walk/three").Activity } : episode,
         _ => WithoutActivity(WithoutFaults(episode, single), single),
     };
 
@@ -123,45 +93,24 @@ internal static class EpisodeTriggers
         return episode with { Faults = [.. kept], Start = new([.. settings]) };
     }
 
-    private static Episode WithoutActivity(Episode episode, TriggerClass single) => (single, episode.Activity) switch
+    private static Episode WithoutActivity(Episode episode, TriggerClass single)
     {
-        var (_, activity) when !Of(activity, episode.Start.WorstCrash).HasFlag(single) => episode,
-        (_, { TestsScale: true } activity) => WithoutScale(episode, activity, single),
-        (SnapshotInstall, { Start: "large" }) => episode with
-        {
-            Activity = Find(Simplest),
-            Start = episode.Start.With("values", $"{LogActivities.LargeValueBytes}"),
-        },
-        (LargeWrites or LogConflict, { IsCatchUp: true } activity) => episode with { Activity = Find($"{activity.Name}/behind") },
-        (LogConflict, _) => episode with { Activity = Find("members/remove") },
+        var (activity, classes) = (episode.Activity, Of(episode.Activity, episode.Start.WorstCrash));
+        if (!classes.HasFlag(single))
+            return episode;
+        var keepsConflict = activity.HasConflict && single != LogConflict;
+        var declared = activity.Simpler.FirstOrDefault(each => each.Without == single).Episode;
+        var simpler = Episode.Parse(declared ?? (keepsConflict ? SimplestWithConflict : Simplest));
 
-        // This activity ends with a restart, which must stay.
-        (Snapshot, _) when episode.Start.WorstCrash != CrashLimit.None => episode with
+        // The power cut at the end of the activity must stay.
+        var losesPowerCut = classes.HasFlag(PowerCut) && !simpler.Activity.Trigger.HasFlag(PowerCut);
+        var isReplacedByFault = !activity.TestsScale && episode.Faults.Any(each => each.Kind.Restarts);
+        FaultAt[] powerCut = losesPowerCut && !isReplacedByFault ? [new(FuzzFault.Named("power-cut"), StepId.End)] : [];
+        return episode with
         {
-            Activity = Find(Simplest),
-            Faults = episode.Faults.Any(each => each.Kind.Restarts) ? episode.Faults
-                : episode.Faults.Add(new(FuzzFault.Named("power-cut"), StepId.End)),
-        },
-        var (_, activity) => episode with { Activity = Find(activity.HasConflict ? SimplestWithConflict : Simplest) },
-    };
-
-    private static Episode WithoutScale(Episode episode, Activity activity, TriggerClass single)
-    {
-        var id = single switch
-        {
-            SnapshotInstall when activity.Start != "disk" => activity.Id.Replace("snapshot", "log", StringComparison.Ordinal),
-            MembershipChange => activity.Id.Replace("join-", "", StringComparison.Ordinal),
-            _ when activity.Command is not null => "members/join",
-            _ => activity.NeedsSnapshots && single != SnapshotInstall ? "install-snapshot/behind" : Simplest,
+            Activity = simpler.Activity,
+            Start = simpler.Start.Settings.Aggregate(episode.Start, (start, each) => start.With(each.Name, each.Value)),
+            Faults = [.. episode.Faults, .. simpler.Faults, .. powerCut],
         };
-
-        // The restart at the end must stay, and so must a slow disk.
-        FaultAt[] kept = Find(id).TestsScale ? []
-            : single == SnapshotInstall ? [new(FuzzFault.Named("hang"), new(StepKind.Disk, 1))]
-            : Of(activity, episode.Start.WorstCrash).HasFlag(PowerCut) ? [new(FuzzFault.Named("power-cut"), StepId.End)]
-            : [];
-        return episode with { Activity = Find(id), Faults = [.. episode.Faults, .. kept] };
     }
-
-    private static Activity Find(string id) => Activity.All.First(activity => activity.Id == id);
 }

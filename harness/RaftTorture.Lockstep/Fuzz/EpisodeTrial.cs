@@ -228,7 +228,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
     {
         var (c, start) = (run.Conductor, run.Start);
         c.Processes.WorstCrash = start.WorstCrash;
-        if (run.Activity.Name == "install-snapshot")
+        if (run.Activity is { IsCatchUp: true, NeedsSnapshots: true })
             LogActivities.LearnSnapshotEntries(run); // That needs values of the default size.
         EarlierEvent.Build(run);
         c.Chains.LastBytes = start.ValueBytes;

@@ -35,6 +35,16 @@ internal static class LogActivities
         run.RunActivity(behind, leader, $"{leader} brings {behind} up to date", isDone, move);
     }
 
+    /// <summary>Returns starting states whose conflicting entries end at the index of the snapshot, and past it.</summary>
+    public static StartingState[] TailsAroundSnapshot(StartingState start, SystemProfile profile)
+    {
+        // The snapshot has the new leader's first entry, and the writes with their decoys.
+        var batches = ((profile.SnapshotEntries ?? 0) + Chains.Count - 1) / Chains.Count;
+        var entries = 1 + (batches * (Chains.Count + 1));
+        var sized = profile.SnapshotEntries < SomeWrites ? start.With("entries", $"{profile.SnapshotEntries}") : start;
+        return [sized.With("tail", $"{entries}"), sized.With("tail", $"{Math.Min(entries * 3 / 2, StartingState.MaxEntries)}")];
+    }
+
     /// <param name="snapshots">How many snapshots the leader takes while the follower is isolated.</param>
     public static void InstallSnapshot(EpisodeRun run, int snapshots)
     {

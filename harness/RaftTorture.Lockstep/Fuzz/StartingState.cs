@@ -19,7 +19,9 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     /// <summary>The setting for the size of each jump of the clocks in <see cref="Uptime"/>.</summary>
     public const string Step = "step";
 
-    private const int MaxEntries = 2000;
+    public const int MaxEntries = 2000;
+
+    private const int DefaultTail = 5, DefaultMib = 10;
 
     public static readonly StartingState Default = new([]);
 
@@ -29,25 +31,33 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     /// <summary>The settings that name an <see cref="EarlierEvent"/>, in the order of the nodes of an <see cref="EpisodeRun"/>.</summary>
     private static readonly string[] Roles = ["leader", "second", "third"];
 
-    private static readonly Quantity[] Quantities =
+    /// <summary>The settings whose value is a number. Their order decides which random numbers each gets.</summary>
+    public static ImmutableArray<NumericSetting> Numbers { get; } =
     [
-        new("lag", Min: 0, MaxRandom: 200, MaxEntries,
-            activity => activity is { IsRecovery: false, Name: not ("forward" or "read"), Id: not "transfer/no-majority" }
-                && !activity.TestsScale),
-        new("tail", Min: 1, MaxRandom: 300, MaxEntries, activity => activity is { HasConflict: true, Name: not "failover" }),
-        new("entries", Min: 1, MaxRandom: 0, MaxEntries, activity => activity.Name == "install-snapshot"),
-        new(Swap, Min: 1, MaxRandom: 0, Max: 1, activity => !activity.IsFirstStart),
-        new("terms", Min: 1, MaxRandom: 3, Max: 20, activity => activity.IsCatchUp),
-        new("ahead", Min: 1, MaxRandom: 3, Max: 20, activity => activity.IsCatchUp || activity.Id == "election/higher-term"),
-        new("values", Min: 100, MaxRandom: Clients.TearingBytes, Max: 60_000, activity => !activity.IsRecovery && !activity.TestsScale),
-        new("buffer", Min: 4096, MaxRandom: 16_384, Max: LinkFaults.OrdinaryBufferBytes,
-            activity => !activity.IsRecovery && !activity.TestsScale),
-        new("mib", Min: 1, MaxRandom: 0, Max: 500, activity => activity.Name == Activity.LargeStateName),
-        new(Step, Min: 1, MaxRandom: 0, Max: 3600, activity => activity.Id is "uptime/idle" or "uptime/follower-down"),
-
-        // A recovery has its own write in flight, and further ones would hide its loss.
-        new(Load, Min: 1, MaxRandom: 0, Max: 20,
-            activity => activity is { IsRecovery: false, IsWalk: false, TestsScale: false, Id: not "failover/idle" }),
+        new("lag", ActivitySettings.Lag, Min: 0, MaxRandom: 200, MaxEntries,
+            "The number of writes that the node lacks, counted from the snapshot that it installs. If no node lags, they precede the "
+            + "activity. Above 8, it is rounded up to a multiple of 8."),
+        new("tail", ActivitySettings.Tail, Min: 1, MaxRandom: 300, MaxEntries,
+            $"The number of conflicting entries on a deposed leader. Default: {DefaultTail}."),
+        new("entries", ActivitySettings.Entries, Min: 1, MaxRandom: 0, MaxEntries,
+            "The least number of writes in the snapshot. "
+            + $"Default: as few as the system needs, but {LogActivities.SomeWrites} with `tail`."),
+        new(Swap, ActivitySettings.Swap, Min: 1, MaxRandom: 0, Max: 1,
+            "The followers swap their roles. The search sets it after a failed setup."),
+        new("terms", ActivitySettings.MissedTerms, Min: 1, MaxRandom: 3, Max: 20,
+            "The number of extra leader changes that the node misses."),
+        new("ahead", ActivitySettings.Ahead, Min: 1, MaxRandom: 3, Max: 20,
+            "How often the node times out while isolated. With PreVote it may gain only one term."),
+        new("values", ActivitySettings.Values, Min: 100, MaxRandom: Clients.TearingBytes, Max: 60_000,
+            "The size in bytes of the last eight values of each batch, which determines the size of the state."),
+        new("buffer", ActivitySettings.Buffers, Min: 4096, MaxRandom: 16_384, Max: LinkFaults.OrdinaryBufferBytes,
+            "The size in bytes of each connection buffer. Small buffers let a connection close while a snapshot is being sent."),
+        new("mib", ActivitySettings.Mib, Min: 1, MaxRandom: 0, Max: 500, $"The size of the state in MiB. Default: {DefaultMib}."),
+        new(Step, ActivitySettings.Step, Min: 1, MaxRandom: 0, Max: 3600,
+            $"The seconds by which the clocks jump at a time. Default: {Uptime.SmallStepSeconds}."),
+        new(Load, ActivitySettings.ClientLoad, Min: 1, MaxRandom: 0, Max: 20,
+            "Rounds of reads and writes at the leader and at a follower: one at the start, then one after every six messages. "
+            + "The search uses 2."),
     ];
 
     /// <summary>
@@ -56,7 +66,7 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     public int? Lag => Number("lag");
 
     /// <summary>The number of entries that only a deposed leader has.</summary>
-    public int Tail => Number("tail") ?? 5;
+    public int Tail => Number("tail") ?? DefaultTail;
 
     public bool HasTail => Number("tail") is not null;
 
@@ -78,7 +88,7 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     public int? BufferBytes => Number("buffer");
 
     /// <summary>The size of the state in <see cref="LargeState"/>.</summary>
-    public long StateBytes => (long)(Number("mib") ?? 10) * LargeState.Mib;
+    public long StateBytes => (long)(Number("mib") ?? DefaultMib) * LargeState.Mib;
 
     /// <inheritdoc cref="Step"/>
     public int StepSeconds => Number(Step) ?? Uptime.SmallStepSeconds;
@@ -107,7 +117,8 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
         Activity activity, bool hasTerms, IReadOnlyList<EarlierEvent> possible, ref SeededRandom random)
     {
         var settings = new List<(string, string)>();
-        foreach (var each in Quantities.Where(each => each.MaxRandom > 0 && each.Applies(activity) && (hasTerms || each.Name != "ahead")))
+        var accepted = hasTerms ? activity.Settings : activity.Settings & ~ActivitySettings.Ahead;
+        foreach (var each in Numbers.Where(each => each.MaxRandom > 0 && accepted.HasFlag(each.Flag)))
         {
             var number = (int)((each.Min + 1) * Math.Pow((each.MaxRandom + 2.0) / (each.Min + 1), random.Fraction())) - 1;
             if (random.Below(2) == 0)
@@ -122,7 +133,6 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     /// <param name="refusal">Creates the exception for an invalid setting.</param>
     public static StartingState Parse(Activity activity, string[] words, Func<string, Exception> refusal)
     {
-        var quantities = Array.FindAll(Quantities, each => each.Applies(activity));
         var names = NamesFor(activity);
         var known = $"{string.Join("=, ", names)}=";
         var settings = new List<(string Name, string Value)>();
@@ -132,8 +142,8 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
                 throw refusal($"'{word}' is not a setting of {activity}: choose from {known}");
             if (settings.Exists(each => each.Name == name))
                 throw refusal($"'{name}' is set twice");
-            if (Array.Find(quantities, each => each.Name == name) is { } quantity && !quantity.Allows(value))
-                throw refusal($"'{name}' must be a number from {quantity.Min} to {quantity.Max}, not '{value}'");
+            if (Numbers.FirstOrDefault(each => each.Name == name) is { } number && !number.Allows(value))
+                throw refusal($"'{name}' must be a number from {number.Min} to {number.Max}, not '{value}'");
             if (name == Crash && !CrashLimits.Contains(value))
                 throw refusal($"'{Crash}' must be power-cut, kill or none, not '{value}'");
             if (Roles.Contains(name) && value.Split('+').Except(EarlierEvent.All.Select(past => past.Name)).FirstOrDefault() is { } unknown)
@@ -150,23 +160,8 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     /// <summary>Removes the settings that an activity does not have.</summary>
     public StartingState For(Activity activity) => new(Settings.RemoveAll(each => !NamesFor(activity).Contains(each.Name)));
 
-    /// <summary>
-    /// Returns this starting state, and those at the edge cases of a snapshot installation, where implementations branch.
-    /// </summary>
-    public StartingState[] AndBoundaries(Activity activity, SystemProfile profile)
-    {
-        // The snapshot has the new leader's first entry, and the writes with their decoys.
-        var entries = 1 + (((profile.SnapshotEntries ?? 0) + Chains.Count - 1) / Chains.Count * (Chains.Count + 1));
-        var sized = profile.SnapshotEntries < LogActivities.SomeWrites ? With("entries", $"{profile.SnapshotEntries}") : this;
-        return activity.Id switch
-        {
-            "install-snapshot/behind" => [this, With("lag", "0")],
-            "install-snapshot/deposed" =>
-                [this, sized.With("tail", $"{entries}"), sized.With("tail", $"{Math.Min(entries * 3 / 2, MaxEntries)}")],
-            "install-snapshot/large" => [this, With("buffer", "16384")],
-            _ => [this],
-        };
-    }
+    /// <summary>Returns this starting state, and the <see cref="Activity.Boundaries"/> that follow from it.</summary>
+    public StartingState[] AndBoundaries(Activity activity, SystemProfile profile) => [this, .. activity.Boundaries(this, profile)];
 
     public StartingState With(string name, string value) => new(Without(name).Settings.Add((name, value)));
 
@@ -175,15 +170,51 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     public StartingState WithWorstCrash(CrashLimit limit) => With(Crash, CrashLimits[(int)limit]);
 
     private static string[] NamesFor(Activity activity) =>
-        [.. Quantities.Where(each => each.Applies(activity)).Select(each => each.Name), .. activity.IsFirstStart ? [] : Roles, Crash];
+    [
+        .. Numbers.Where(each => each.Applies(activity)).Select(each => each.Name),
+        .. activity.Settings.HasFlag(ActivitySettings.EarlierEvents) ? Roles : [],
+        Crash,
+    ];
 
     private string? Text(string name) => Settings.FirstOrDefault(each => each.Name == name).Value;
 
     private int? Number(string name) => Text(name) is { } value ? int.Parse(value, CultureInfo.InvariantCulture) : null;
+}
 
-    private sealed record Quantity(string Name, int Min, int MaxRandom, int Max, Predicate<Activity> Applies)
-    {
-        public bool Allows(string text) =>
-            int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n >= Min && n <= Max;
-    }
+/// <param name="Flag">The activities that have this flag accept the setting.</param>
+/// <param name="MaxRandom">The largest value in a random starting state; 0 if those never have the setting.</param>
+/// <param name="Meaning">Its description in the manual.</param>
+internal sealed record NumericSetting(string Name, ActivitySettings Flag, int Min, int MaxRandom, int Max, string Meaning)
+{
+    public bool Applies(Activity activity) => activity.Settings.HasFlag(Flag);
+
+    public bool Allows(string text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n >= Min && n <= Max;
+}
+
+/// <summary>The settings that an activity accepts. All activities accept <see cref="StartingState.Crash"/>.</summary>
+[Flags]
+internal enum ActivitySettings
+{
+    None = 0,
+    Lag = 1 << 0,
+    Tail = 1 << 1,
+    Entries = 1 << 2,
+    Swap = 1 << 3,
+    MissedTerms = 1 << 4,
+    Ahead = 1 << 5,
+    Values = 1 << 6,
+    Buffers = 1 << 7,
+    Mib = 1 << 8,
+    Step = 1 << 9,
+
+    /// <summary>A recovery must not have it: it has its own write in flight, and further ones would hide its loss.</summary>
+    ClientLoad = 1 << 10,
+    EarlierEvents = 1 << 11,
+
+    Basic = Swap | EarlierEvents,
+    Usual = Basic | Lag | Values | Buffers | ClientLoad,
+    WithoutLag = Usual & ~Lag,
+    WithoutClients = Usual & ~ClientLoad,
+    OfCatchUp = Usual | MissedTerms | Ahead,
 }

@@ -7,8 +7,6 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// <remarks>Its actions are faults, so a walk is written, shrunk and checked like any other episode.</remarks>
 internal static class Walk
 {
-    public const string Name = "walk";
-
     public const int MaxDeliveries = 99;
 
     private const string Leader = "leader", Same = "same", Subject = "node";

@@ -21,6 +21,7 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("one-vote", "A node votes at most once per term.", "§5.2")
         {
             Violation = "A node voted twice in one term.",
+            Outline = "Two candidates of one term send RequestVote to the same voter.",
             Prevents = [Harm.TwoLeaders],
             Scenario = VoteScenarios.OneVote, DecisiveAction = "the second candidate's request", Prerequisites = Terms,
             HasEarlierVote = true,
@@ -28,6 +29,7 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("durable-vote", "A vote survives a restart.", "figure 2")
         {
             Violation = "A node forgot its vote after a restart.",
+            Outline = "The voter restarts between the two requests. In a second case, the fsync of its first vote fails.",
             Prevents = [Harm.TwoLeaders],
             Scenario = VoteScenarios.DurableVote, DecisiveAction = "the restart", Prerequisites = Terms | Restarts,
             Cases = ["after a power cut", "after a failed flush", null], FollowsFrom = ["one-vote", "durable-term"], HasEarlierVote = true,
@@ -35,6 +37,7 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("own-vote", "A candidate that voted for itself votes for no other, even after a restart.", "figure 2")
         {
             Violation = "A node counted its own vote, and also voted for a rival.",
+            Outline = "A rival of the same term requests its vote, during the election or after a restart.",
             Prevents = [Harm.TwoLeaders],
             Scenario = VoteScenarios.OwnVote, DecisiveAction = "the rival's request", Prerequisites = Terms | Restarts,
             Cases = ["after a restart", null, "while it waits for votes"], FollowsFrom = ["durable-vote"], HasEarlierVote = true,
@@ -42,6 +45,8 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("durable-term", "The term survives a restart.", "figure 2")
         {
             Violation = "A node forgot its term after a restart.",
+            Outline = "A node votes for a new leader and restarts, with or without entries from it. The old leader then sends it "
+                + "AppendEntries.",
             Prevents = [Harm.WrongData, Harm.TwoLeaders],
             Scenario = ElectionScenarios.DurableTerm, DecisiveAction = "the restart", Prerequisites = Leader | Restarts,
             FollowsFrom = ["old-leader"],
@@ -50,12 +55,14 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("old-vote", "Votes from an earlier term do not count.", "§5.1")
         {
             Violation = "A candidate counted a vote from an earlier term.",
+            Outline = "A vote arrives after the candidate has started its next election.",
             Prevents = [Harm.TwoLeaders],
             Scenario = VoteScenarios.OldVote, DecisiveAction = "the late vote", Prerequisites = Terms,
         },
         new("up-to-date", "Only a candidate with an up-to-date log wins an election.", "§5.4.1")
         {
             Violation = "A voter misjudged whether a candidate's log was up to date.",
+            Outline = "The candidate's log is shorter than the voter's, or longer with an older last term.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Scenario = ElectionScenarios.UpToDate, DecisiveAction = "the election with unequal logs",
             Cases = ["a shorter log", "a longer but older log"],
@@ -63,12 +70,14 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("majority", "Half of the nodes are not a majority.", "§5.2")
         {
             Violation = "Half of the nodes were counted as a majority.",
+            Outline = "A candidate reaches only one of the three other nodes.",
             Prevents = [Harm.WrongData, Harm.TwoLeaders],
             Scenario = ElectionScenarios.Majority, DecisiveAction = "the split", NodeCount = 4,
         },
         new("old-leader", "Requests from an earlier term are rejected.", "§5.1")
         {
             Violation = "A node accepted a request from a deposed leader.",
+            Outline = "This is `durable-term` without the restart.",
             Scenario = ElectionScenarios.OldLeader, DecisiveAction = "the deposed leader's request", Prerequisites = Leader,
             Cases = ["a term of which it knows only by its vote", "a term of which it has entries"],
             FollowsFrom = ["previous-entry"],
@@ -76,6 +85,7 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("previous-entry", "AppendEntries succeeds only if the previous entry matches.", "§5.3")
         {
             Violation = "A follower's conflicting entries were not replaced correctly.",
+            Outline = "A leader's first AppendEntries starts within a follower's conflicting entries.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Trigger = TriggerClass.LogConflict,
             Scenario = LogScenarios.PreviousEntry, DecisiveAction = "the conflicting entries",
@@ -83,6 +93,7 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("late-request", "A delayed AppendEntries does not truncate the log.", "figure 2")
         {
             Violation = "A delayed AppendEntries damaged a follower's log.",
+            Outline = "A delayed request arrives after later ones that used a new connection.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Trigger = TriggerClass.NetworkFault,
             Scenario = LogScenarios.LateRequest, DecisiveAction = "the late request", Cases = ["", ""],
@@ -90,6 +101,7 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("follower-commit", "A follower commits only entries that match the leader's log.", "figure 2")
         {
             Violation = "A follower committed entries that its leader does not have.",
+            Outline = "A deposed leader receives a `leaderCommit` that lies within its conflicting entries, after up to 270 matching ones.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Trigger = TriggerClass.LogConflict,
             Scenario = LogScenarios.FollowerCommit, DecisiveAction = "the conflicting entries", Prerequisites = Leader,
@@ -99,6 +111,7 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("figure-8", "Entries from earlier terms are not committed by counting replicas.", "§5.4.2")
         {
             Violation = "A leader committed entries from an earlier term by counting replicas.",
+            Outline = "Old-term entries reach a majority, and then the leader is lost.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Scenario = LogScenarios.Figure8, DecisiveAction = "the loss of the leader", Prerequisites = Applied,
             Cases = ["", "", "", "", ""],
@@ -106,11 +119,13 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("old-reply", "AppendEntries replies from an earlier term do not count.", "§5.1")
         {
             Violation = "A leader counted an AppendEntries reply from an earlier term.",
+            Outline = "An AppendEntries reply for overwritten entries reaches the leader two terms later.",
             Scenario = LogScenarios.OldReply, DecisiveAction = "the late reply", Prerequisites = Leader, NodeCount = 5,
         },
         new("durable-entry", "Nothing is acknowledged before it is durable.", "figure 2")
         {
             Violation = "A write was acknowledged before it was durable.",
+            Outline = "An fsync on the leader or a follower stalls, and that node loses power. In two more cases, the fsync fails.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Scenario = LogScenarios.DurableEntry, DecisiveAction = "the power cut", Prerequisites = Restarts,
             Cases =
@@ -122,29 +137,34 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("first-read", "A new leader serves no reads before its first commit.", "§8")
         {
             Violation = "A new leader answered a read before its first commit.",
+            Outline = "It receives a read before any of its AppendEntries are delivered.",
             Scenario = ClientScenarios.FirstRead, DecisiveAction = "the early read", Prerequisites = Leader,
         },
         new("deposed-read", "A deposed leader serves no reads.", "§8")
         {
             Violation = "A deposed leader answered a read.",
+            Outline = "It receives a read after a pause, after a partition, and just before old replies arrive.",
             Scenario = ClientScenarios.DeposedRead, DecisiveAction = "the read at the deposed leader",
             Cases = ["after a pause", "after a partition", "before late replies"],
         },
         new("read-quorum", "A minority cannot confirm leadership for a read.", "thesis §6.4")
         {
             Violation = "A leader answered a read that only a minority had confirmed.",
+            Outline = "A deposed leader receives a read, and its ReadIndex heartbeats reach one of its four followers.",
             Scenario = ClientScenarios.ReadQuorum, DecisiveAction = "the follower that confirms", NodeCount = 5,
             FollowsFrom = ["deposed-read"],
         },
         new("deposed-answer", "A client gets the result of its own entry.", "§8")
         {
             Violation = "A deposed leader gave a client the wrong result for its write.",
+            Outline = "A leader's pending writes are overwritten. It learns of that as a follower, or when it leads again.",
             Scenario = ClientScenarios.DeposedAnswer, DecisiveAction = "the waiting clients",
             Cases = ["as a follower", "when the commit is the first that it hears", "when it leads again"],
         },
         new("deposed-append", "A deposed leader appends nothing.", "§5.1")
         {
             Violation = "A leader appended a write after it had learned of a newer leader.",
+            Outline = "The last byte of a write arrives just after a message from the new leader.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Scenario = ClientScenarios.DeposedAppend, DecisiveAction = "the last byte of the write", Prerequisites = Leader,
             Cases = ["the newest connection first", "another connection first"],
@@ -152,12 +172,15 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("retried-write", "A write that a client retries is applied only once.", "§8")
         {
             Violation = "A retried write was applied a second time.",
+            Outline = "An overwritten write is resent after a failover, a restart and a snapshot installation, and before its first "
+                + "copy is applied.",
             Scenario = RetryScenarios.RetriedWrite, DecisiveAction = "the retry", Prerequisites = Leader | Restarts | DuplicateDetection,
             Cases = ["after a failover", "after a restart", "after a snapshot installation"],
         },
         new("late-snapshot", "A delayed InstallSnapshot does not roll a follower back.", "§7")
         {
             Violation = "A delayed InstallSnapshot damaged a follower's state or log.",
+            Outline = "A delayed InstallSnapshot arrives after newer ones.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Trigger = TriggerClass.SnapshotInstall | TriggerClass.NetworkFault,
             Scenario = SnapshotScenarios.LateSnapshot, DecisiveAction = "the late snapshot", Prerequisites = Snapshots,
@@ -165,6 +188,7 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("snapshot-conflict", "A snapshot replaces a conflicting log.", "§7")
         {
             Violation = "A node kept conflicting entries after installing a snapshot.",
+            Outline = "A deposed leader with conflicting entries installs a snapshot. In a second case, it then restarts.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Trigger = TriggerClass.SnapshotInstall | TriggerClass.LogConflict,
             Scenario = SnapshotScenarios.SnapshotConflict, DecisiveAction = "the conflicting entries", Prerequisites = Snapshots,
@@ -226,6 +250,9 @@ public sealed record Rule(string Name, string Statement, string Source)
 
     /// <summary>Sets up the situation in a healthy cluster, and records its observations.</summary>
     internal Action<RuleTrial> Scenario { get; init; } = _ => { };
+
+    /// <summary>What the <see cref="Scenario"/> does, for the table in the manual.</summary>
+    internal string Outline { get; private init; } = "";
 
     /// <summary>The action that a baseline leaves out, to show whether a failure depends on it.</summary>
     internal string DecisiveAction { get; private init; } = "";
