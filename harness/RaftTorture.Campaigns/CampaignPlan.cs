@@ -166,10 +166,14 @@ public sealed record CampaignPlan
     {
         if (!Plan.CanBeFolder(Name))
             yield return $"the name '{Name}' cannot be a folder: use letters, digits and dashes";
-        if (FirstSeed < 0 || Seeds < 1)
-            yield return $"seeds must be at least 1, and first-seed at least 0; got {Seeds} and {FirstSeed}";
-        if (BudgetMinutes is not (>= 1 and <= int.MaxValue) || Reruns < 0)
-            yield return "budget-minutes must be at least 1, and reruns at least 0";
+        if (Seeds < 1)
+            yield return $"seeds must be at least 1, not {Seeds}";
+        if (FirstSeed < 0)
+            yield return $"first-seed must be at least 0, not {FirstSeed}";
+        if (BudgetMinutes is not (>= 1 and <= int.MaxValue))
+            yield return $"budget-minutes must be at least 1 and at most {int.MaxValue}, not {BudgetMinutes}";
+        if (Reruns < 0)
+            yield return $"reruns must be at least 0, not {Reruns}";
         if (Systems.IsEmpty && Controls.IsEmpty)
             yield return "the plan has no system: list one under 'systems', such as reference";
         foreach (var (field, names) in new[] { ("worlds", Worlds), ("workloads", Workloads), ("nemeses", Nemeses) })

@@ -118,7 +118,7 @@ public class ValidationTests : ValidationFixture
     }
 
     [Test]
-    public async Task Nodes_that_start_only_in_a_run_make_the_verdict_unknown()
+    public async Task Nodes_that_do_not_start_in_lockstep_make_the_verdict_unknown()
     {
         var outcome = await PlayAsync(each =>
             each.Method is Method.Rules or Method.Fuzz ? MethodRun.LeftOut(each, "no node starts", isUnusable: true) : null);

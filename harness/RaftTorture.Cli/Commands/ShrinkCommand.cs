@@ -93,7 +93,7 @@ public static class ShrinkCommand
         OutputFile.Plan.Write(path, shrunk.Yaml);
         if (isInRun)
             ArtifactWriter.AddShrunkPlan(RunDirectory.Open(folder), failed, shrunk.Yaml, notice => Failure.Say(notice, error));
-        var rate = shrunk.Rate.Runs == 0 ? "its rate was not measured" : $"{shrunk.Rate} new runs failed in the same way";
+        var rate = shrunk.Rate.Runs == 0 ? "how often it fails was not measured" : $"{shrunk.Rate} new runs failed in the same way";
         output.WriteLine($"\nshrunk to {shrunk.Size}; {rate}{(shrinker.IsCutShort ? "; run the same command again to resume" : "")}");
         output.WriteLine(VisibleText.Of(shrunk.Sentence));
         string[] arguments = [.. failed.ProgramFlags, "--plan", path];

@@ -256,7 +256,9 @@ public sealed record ShrunkRun(Plan Plan, int Faults, int FaultsBefore, FailureR
 
     /// <summary>The plan file, with the sentence and the rate as comments.</summary>
     public string Yaml => string.Concat(
-        ((string[])[$"Shrunk from: {Failure}", Sentence, Rate.Runs == 0 ? "Its rate was not measured." : $"{Rate} runs failed like that."])
+        ((string[])[
+            $"Shrunk from: {Failure}", Sentence, Rate.Runs == 0 ? "How often it fails was not measured." : $"{Rate} runs failed like that.",
+        ])
             .Select(line => $"# {string.Concat(line.Select(c => char.IsControl(c) || char.IsSeparator(c) ? ' ' : c))}\n")
             .Append(PlanYaml.WriteShort(Plan)));
 

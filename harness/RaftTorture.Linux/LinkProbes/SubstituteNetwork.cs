@@ -78,7 +78,7 @@ internal sealed class SubstituteNetwork : IAsyncDisposable
         for (var start = Stopwatch.GetTimestamp(); receiver.Available == 0; await Task.Delay(PollInterval, cancellation))
         {
             if (Stopwatch.GetElapsedTime(start) > ArrivalTimeout)
-                throw new KernelException($"packets from the substitute network for {address} do not arrive");
+                throw new KernelException($"probe packets sent in place of the dead node {address} do not arrive");
             sender.SendTo([0], receiver.LocalEndPoint!);
         }
     }

@@ -104,20 +104,22 @@ internal sealed class StepSearch
         var (episode, index, description) = _faults[survey.Placed];
         var faults = survey.Reproducer[episode].Faults;
         var (fault, previous) = (faults[index], faults[..index].LastOrDefault(each => each.Role is null));
-        var steps = seen.Skip(seen.Select(each => (StepId?)each.Step).ToList().IndexOf(previous?.Step) + 1)
-            .Where(each => each.Step.Kind == fault.Step.Kind && fault.Kind.Suits(each)).ToList();
+        var previousIndex = seen.Select(each => (StepId?)each.Step).ToList().IndexOf(previous?.Step);
+        var steps = seen.Skip(previousIndex + 1).Where(each => each.Step.Kind == fault.Step.Kind && fault.Kind.Suits(each)).ToList();
         var match = steps.FindAll(each => each.Action == description) is [var only] ? only : null;
         var likeliest = match?.Step ?? fault.Step;
 
         var next = survey with { Placed = survey.Placed + 1, Attempt = 1 };
         Plan(next with { Reproducer = Move(survey.Reproducer, episode, index, likeliest) });
-        var others = steps.Where((_, n) => match is null || Math.Abs(n - steps.IndexOf(match)) <= NeighbourDistance);
-        foreach (var step in others.Select(each => each.Step).Except([likeliest]).OrderBy(step => Math.Abs(step.Number - likeliest.Number)))
+        var candidates = match is null ? steps : steps.Where((_, n) => Math.Abs(n - steps.IndexOf(match)) <= NeighbourDistance);
+        var otherSteps = candidates.Select(each => each.Step).Except([likeliest]);
+        var movesLaterFaults = match is null && _faults.Length <= MaxCombinedFaults;
+        foreach (var step in otherSteps.OrderBy(step => Math.Abs(step.Number - likeliest.Number)))
         {
             Plan(next with
             {
                 Reproducer = Move(survey.Reproducer, episode, index, step),
-                Placed = match is null && _faults.Length <= MaxCombinedFaults ? next.Placed : _faults.Length,
+                Placed = movesLaterFaults ? next.Placed : _faults.Length,
                 IsLikeliest = false,
                 IsNeighbour = match is not null,
             });

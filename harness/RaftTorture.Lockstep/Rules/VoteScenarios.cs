@@ -207,8 +207,10 @@ internal static class VoteScenarios
         StepDownToVoter(c, voter, losesRequests: trial.Attempt >= 3);
 
         // The extra terms let the second candidate discard pooled connections that a restart has closed. But idle connections may time out
-        // meanwhile.
-        BeginCampaign(c, first, voter, CollectPreVote, terms: restarts == (trial.Attempt % 2 == 0) && voter.Term == term ? 4 : 1);
+        // meanwhile, so every other attempt does without them.
+        var triesExtraTerms = restarts == (trial.Attempt % 2 == 0);
+        var voterKeptTerm = voter.Term == term;
+        BeginCampaign(c, first, voter, CollectPreVote, terms: triesExtraTerms && voterKeptTerm ? 4 : 1);
         return (race, preVotes);
 
         void CollectPreVote()

@@ -35,7 +35,7 @@ internal sealed class WrongFailTests
     }
 
     [Test]
-    public void A_wrong_failure_is_shown_with_the_core() =>
+    public void An_applied_write_that_was_reported_as_failed_is_shown_with_the_violation() =>
         Assert.That(Violation(First + "7 invoke write k 2\n7 fail 503\n2 invoke read k\n2 ok 2").Named.Single().Completion!.Error, Is.EqualTo("503"));
 
     [TestCase("7 invoke write k 3\n7 fail 503\n2 invoke write k 2\n2 ok\n2 invoke read k\n2 ok 1",

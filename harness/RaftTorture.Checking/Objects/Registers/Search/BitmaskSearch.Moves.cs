@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace RaftTorture.Checking.Objects.Registers.Search;
 
-/// <content><content>Generates and ranks the moves of the search.</content></content>
+/// <content>Generates and ranks the moves of the search.</content>
 internal sealed partial class BitmaskSearch
 {
     /// <summary>Adds the current configuration with its moves, most promising last.</summary>
