@@ -12,6 +12,9 @@ namespace RaftTorture.Campaigns;
 /// <param name="Repeat">The command that reproduces it.</param>
 public sealed record Occurrence(string Where, LikelyCause Cause, IReadOnlyList<string> Story, string Directory, string Repeat)
 {
+    /// <summary>Begins the last sentence of a timeline.</summary>
+    public const string FindingLabel = "Finding: ";
+
     private static readonly LikelyCause NoCause = new("", "", "", "");
 
     /// <summary>Names what was observed, never a guess. In a validation, occurrences with the same id are one finding.</summary>
@@ -43,7 +46,7 @@ public sealed record Occurrence(string Where, LikelyCause Cause, IReadOnlyList<s
 
     /// <summary>The last sentence of its timeline, for places that show no other.</summary>
     [JsonIgnore]
-    public string Observation => Story[^1].Replace("Finding: ", "Observed: ", StringComparison.Ordinal);
+    public string Observation => Story[^1].Replace(FindingLabel, "Observed: ", StringComparison.Ordinal);
 
     /// <summary>The cause that the faults and responses of a real-time run suggest; null if they suggest none.</summary>
     public string? Guess { get; init; }
@@ -56,6 +59,10 @@ public sealed record Occurrence(string Where, LikelyCause Cause, IReadOnlyList<s
 
     /// <summary>The file in <see cref="Directory"/> that shows the failure.</summary>
     public string Report { get; init; } = "report.html";
+
+    /// <summary>Its position among the violations in the verdict of its test; null for other failures, and in earlier journals.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? ViolationNumber { get; init; }
 
     /// <summary>The last log lines of a node that has crashed.</summary>
     public IReadOnlyList<string> Log { get; init; } = [];

@@ -107,7 +107,6 @@ public static class Retest
 
         var passed = replays.Passed == 0 ? "No replay was conclusive" : $"Only {replays.Passed} of the {needed} required replays passed";
         var why = (replays.WhyNotTriggered ?? "the time was up").TrimEnd('.');
-        var subject = why.StartsWith("needs ", StringComparison.Ordinal) ? "the test " : "";
-        return new(known, RetestStatus.NotTriggered, $"{passed}, because {subject}{why}.");
+        return new(known, RetestStatus.NotTriggered, $"{passed}: {why}.");
     }
 }

@@ -10,6 +10,9 @@ namespace RaftTorture.Campaigns;
 /// <summary>What the methods of a validation have tested, summed over their cases. Replays of known findings do not count.</summary>
 internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<Method, CaseResult> results, ValidationLedger ledger)
 {
+    /// <summary>The label of a step that passed, in the output of <c>target check</c>.</summary>
+    public const string PassedStep = "ok   ";
+
     public ILookup<Method, CaseResult> Results => results;
 
     public IReadOnlyList<TestedItem> Rules => field ??= Merge(Method.Rules);
@@ -35,7 +38,7 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
 
     /// <summary>The output of <c>target check</c> without the steps that passed, if a step failed that is not a finding.</summary>
     public IReadOnlyList<string> CheckLines => (FailedCheck ?? results[Method.Check].FirstOrDefault())?.Details?.Items
-        .Select(item => item.Why).Where(line => !line.StartsWith("ok ", StringComparison.Ordinal)).ToList() ?? [];
+        .Select(item => item.Why).Where(line => !line.StartsWith(PassedStep, StringComparison.Ordinal)).ToList() ?? [];
 
     /// <summary>How many single faults have taken effect; null if the search has not yet counted the steps of any activity.</summary>
     public int? FaultsTried => Activities.Sum(item => item.Accidents.Values.Sum()) is var tried

@@ -11,6 +11,7 @@ using RaftTorture.Linux.Firewall;
 using RaftTorture.Linux.LinkProbes;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 using RaftTorture.Worlds;
 using RaftTorture.Worlds.Nodes;
@@ -79,7 +80,7 @@ internal abstract class ContainerWorld(ContainerEngine engine, IKernel kernel, R
         {
             throw new ClusterException(
                 $"no node has written to {options.Data.Path}, so disk faults would test nothing: "
-                + "set 'data' in the target file to their data directory, or leave power, disk and corruption out of --nemesis");
+                + $"set 'data' in the target file to their data directory, or {WorldCatalog.AdviceToOmit("power, disk and corruption")}");
         }
 
         async Task<bool> HasFilesAsync(ContainerProcess process)
@@ -164,7 +165,7 @@ internal abstract class ContainerWorld(ContainerEngine engine, IKernel kernel, R
         {
             throw new ClusterException(
                 $"{inner.Destination} is a separate volume inside {options.Data.Path}, so disk faults would miss it: "
-                + $"write 'data: {inner.Destination}' in the target file, or leave power, disk and corruption out of --nemesis");
+                + $"write 'data: {inner.Destination}' in the target file, or {WorldCatalog.AdviceToOmit("power, disk and corruption")}");
         }
 
         await new ContainerFiles(engine, container).GrantDataAsync(options.Data, details.Config?.User, cancellation);

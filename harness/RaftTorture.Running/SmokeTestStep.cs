@@ -83,7 +83,7 @@ internal static partial class SmokeTestComparison
     /// </summary>
     public static bool LeavesOpen(Completion actual, RawAnswer? answer) => actual is Completion.Unknown { IsUnreadable: false } unknown
         && (answer is null
-            ? !unknown.Error.StartsWith("the client program", StringComparison.Ordinal)
+            ? !unknown.IsClientFailure
             : answer is { RuleLine: not null } or { Status: 408 or >= 500 } || GrpcStatus.IsServerError(answer.Status));
 
     /// <summary>Whether two answers differ only in numbers, such as a revision or a time, and in identifiers made of them.</summary>

@@ -73,7 +73,7 @@ internal sealed class WorldAbilities(IReadOnlyDictionary<FaultKind, Ability> fou
         var noData = Ability.Missing("it is not known where the nodes keep their data", "set 'data' in the target file");
         var rest = hasData ? this : DataFaults.Aggregate(this, (abilities, kind) => abilities.Except(kind, noData));
         return !isCompose ? rest : rest.Except(
-            FaultKind.Membership, Ability.Missing("a Compose file has no command by which a node joins", "leave it out of --nemesis"));
+            FaultKind.Membership, Ability.Missing("a Compose file has no command by which a node joins", WorldCatalog.AdviceToOmit()));
     }
 
     /// <summary>Whether any of these families is available.</summary>
@@ -105,7 +105,7 @@ internal sealed class WorldAbilities(IReadOnlyDictionary<FaultKind, Ability> fou
         }
         catch (KernelException refused)
         {
-            return Ability.Missing(refused.Message, "leave it out of --nemesis, or use another --world");
+            return Ability.Missing(refused.Message, $"{WorldCatalog.AdviceToOmit()}, or use another --world");
         }
     }
 }
@@ -120,8 +120,10 @@ internal static class SystemAbilities
     /// <returns>Null if the system supports the family.</returns>
     public static Ability? WhyNot(ISystem system, FaultKind kind) =>
         kind == FaultKind.Clock && !system.TellsClock
-            ? Ability.Missing($"{system.Name} does not report its clock, so clock faults could not be confirmed", "leave it out of --nemesis, or describe 'clock' in a target file")
+            ? Ability.Missing(
+                $"{system.Name} does not report its clock, so clock faults could not be confirmed",
+                $"{WorldCatalog.AdviceToOmit()}, or describe 'clock' in a target file")
         : !system.IsDurable && NeedDurability.Contains(kind)
-            ? Ability.Missing($"{system.Name} declares that it does not keep data across restarts", "leave it out of --nemesis")
+            ? Ability.Missing($"{system.Name} declares that it does not keep data across restarts", WorldCatalog.AdviceToOmit())
         : null;
 }

@@ -3,6 +3,7 @@ using RaftTorture.Linux;
 using RaftTorture.Linux.Clocks;
 using RaftTorture.Linux.Clocks.Faketime;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 using RaftTorture.Systems.Reference;
 using RaftTorture.Worlds.Faults;
@@ -18,7 +19,7 @@ internal static class WorldInjectors
 
     private static readonly Ability NoOperator = Ability.Missing(
         $"the node's --help does not list {NodeAbilities.AdminPort} for such requests",
-            "leave it out of --nemesis, or use another --node-binary");
+            $"{WorldCatalog.AdviceToOmit()}, or use another --node-binary");
 
     /// <summary>In the order of <see cref="FaultKind"/>.</summary>
     public static ImmutableArray<InjectorFamily> All { get; } =
@@ -62,12 +63,12 @@ internal static class WorldInjectors
         { DataFiles.IsEmpty: false } => Task.FromResult(new Ability(true, "the system's data files")),
         var system => Task.FromResult(Ability.Missing(
             $"{system.Name} names no files that may be damaged",
-            "add data-files: [\"{data}/**\"] to a target file (DataFiles in C#), or leave it out of --nemesis")),
+            $"add data-files: [\"{{data}}/**\"] to a target file (DataFiles in C#), or {WorldCatalog.AdviceToOmit()}")),
     };
 
     private static Func<AbilityProbeContext, CancellationToken, Task<Ability>> IfAsked(FaultKind kind) => (machine, _) => Task.FromResult(
         machine.System is not IOperatedSystem operated || (operated.HasOperator && !operated.Takes(kind))
-            ? Ability.Missing($"{machine.System.Name} has no administrative command for it", "leave it out of --nemesis")
+            ? Ability.Missing($"{machine.System.Name} has no administrative command for it", WorldCatalog.AdviceToOmit())
         : operated.HasOperator ? Operator
         : NoOperator);
 }

@@ -78,6 +78,17 @@ public class FindingMarkdownTests
     }
 
     [Test]
+    public void A_finding_leads_to_its_violation_whatever_its_timeline_says()
+    {
+        var record = new ScriptedRun().Write("n2", "x", 1, at: 1).Read("n1", "x", null, at: 2).Write("n2", "y", 1, at: 30)
+            .Read("n3", "y", null, at: 31).Recorded();
+
+        var tests = Occurrences.FromRun(record, "", ".").Select(seen => new FailedTest(seen with { Story = ["Reworded."] }, record));
+
+        Assert.That(tests.Select(test => (test.Violation?.FirstImpossible.Key, test.Node)), Is.Not.Empty.And.All.EqualTo(("x", "n1")));
+    }
+
+    [Test]
     public void The_disk_calls_of_a_stuck_follower_come_first_although_all_nodes_lost_power()
     {
         var record = new ScriptedRun().Write("n1", "x", 1, at: 11).Recorded() with
@@ -225,7 +236,10 @@ public class FindingMarkdownTests
     /// <summary>A cluster's second test, from 10 s on: a write, a power cut of n1 that undoes a rename, and a stale read.</summary>
     private static FailedTest Failed(LoggedDiskCall[] calls, params LogLine[] log)
     {
-        var cut = new Receipt(FaultKind.Power, "", "", false, true, "the rename of 'a' to 'b' was not fsynced", 13 * Second, 13 * Second);
+        var cut = new Receipt(FaultKind.Power, "", "", false, true, "", 13 * Second, 13 * Second)
+        {
+            LostChanges = [new(FileChange.Rename, "a", "b") { Node = "n1" }, new(FileChange.Unlink, "c") { Node = "n2" }],
+        };
         var record = new ScriptedRun().Write("n2", "x", 1, at: 11).Read("n1", "x", null, at: 15).Recorded() with
         {
             Receipts = [cut with { Nodes = ["n1"] }],

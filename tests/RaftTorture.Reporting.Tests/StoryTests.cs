@@ -53,7 +53,7 @@ public class StoryTests
     {
         var trial = Trial(
             Say("Paused.", 1.5) with { IsDecisive = true }, At(new(MoveKind.Request, "n1") { Text = "read x" }, 2), Say("Asked.", 2.5),
-            At(new(MoveKind.Answer, "n1") { Text = "read x: 1" }, 3), At(new(MoveKind.Audit), 4));
+            At(new(MoveKind.Answer, "n1") { Operation = "read", Key = "x", Result = "1" }, 3), At(new(MoveKind.Audit), 4));
 
         Assert.That(HtmlReport.Render(trial), Does.Contain("""<li id="decisive"><p><b>2</b> Asked.""").And.Not.Contain("The reads of"));
     }

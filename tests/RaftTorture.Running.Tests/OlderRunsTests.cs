@@ -4,6 +4,7 @@ using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Explicit;
 using RaftTorture.Scenarios.Nodes;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Running.Tests;
 
@@ -29,6 +30,26 @@ public class OlderRunsTests
 
         Assert.That(receipt.Shape, Is.EqualTo("only n1 can win"));
         Assert.That(receipt.Links, Is.EqualTo(new Link[] { new("n1", "n2"), new("n3", "n1") }));
+    }
+
+    [Test]
+    public void An_old_power_cut_gets_its_lost_changes_from_its_evidence()
+    {
+        const string evidence = "n1: the rename of 'a' to 'b' was not fsynced; a write to 'wal' is torn: page 1 of 2 is lost; cycle 9 ms";
+
+        var receipt = OlderRuns.AddFields(Older(FaultKind.Power, "n1") with { Nodes = ["n1"], Evidence = evidence });
+
+        LostChange[] lost = [new(FileChange.Rename, "a", "b") { Node = "n1" }, new(FileChange.Write, "wal") { Node = "n1" }];
+        Assert.That(Stored(receipt).LostChanges, Is.EqualTo(lost));
+    }
+
+    [TestCase("read k1: 7", "read", "k1", "7")]
+    [TestCase("resent write k2: failed: no leader", "write", "k2", "failed: no leader")]
+    public void An_old_response_gets_its_operation_key_and_result_from_its_text(string text, string operation, string key, string result)
+    {
+        var move = OlderRuns.AddFields(new LockstepMove(MoveKind.Answer, "n1") { Text = text });
+
+        Assert.That((move.Operation, move.Key, move.Result), Is.EqualTo((operation, key, result)));
     }
 
     [Test]

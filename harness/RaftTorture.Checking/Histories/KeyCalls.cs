@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Core;
 using RaftTorture.Checking.Results;
 
@@ -44,7 +45,7 @@ internal sealed class KeyCalls
     public Call? LastToEnd { get; private set; }
 
     /// <summary>"key k3", or a description if the history has no keys.</summary>
-    public string Name => Key is null ? "the only key" : $"key {ShownValue.Cut(Key)}";
+    public string Name => Key is null ? SummaryParts.OnlyKey : $"key {ShownValue.Cut(Key)}";
 
     /// <param name="deadline">Null for no time limit.</param>
     /// <returns>The keys in order of first use.</returns>

@@ -78,7 +78,8 @@ internal sealed class StreamingChecker(Func<IStreamedObject> create) : IStreamin
     }
 
     private Verdict Invalid(Finding finding, Open open, HistoryEvent completion) =>
-        new(Name, Validity.Invalid, $"{(open.Name.Key is { } key ? $"key {ShownValue.Cut(key)}" : "the only key")}: the {completion.F} by process {completion.Process} {finding.Reason}")
+        new(Name, Validity.Invalid, $"{(open.Name.Key is { } key ? $"key {ShownValue.Cut(key)}" : SummaryParts.OnlyKey)}: "
+            + $"the {completion.F} by process {completion.Process} {finding.Reason}")
         {
             Key = open.Name.Key,
             Evidence = [open.Invocation, completion],

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Explanations;
 using RaftTorture.Checking.Results;
 
@@ -49,7 +50,9 @@ internal sealed class CycleWords(TransactionTable table, VersionOrders versions)
         var processes = transactions.Distinct().ToLookup(transaction => table.Calls[transaction].Process);
         return transactions.Distinct().ToDictionary(
             transaction => transaction,
-            transaction => table.Calls[transaction] is var call && processes[call.Process].Count() == 1 ? $"process {call.Process}" : $"process {call.Process} (event {call.Invocation.Index})");
+            transaction => table.Calls[transaction] is var call && processes[call.Process].Count() == 1
+                ? $"process {call.Process}"
+                : $"process {SummaryParts.ProcessAt(call.Invocation)}");
     }
 
     private string Sentence(CycleStep step, Dictionary<int, string> names, List<int> shown)

@@ -9,6 +9,7 @@ using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Mutants;
 using RaftTorture.Replica;
+using RaftTorture.Reporting.Violations;
 using RaftTorture.Running.Files;
 using RaftTorture.Running.TestData;
 using RaftTorture.Scenarios.Plans;
@@ -90,7 +91,7 @@ internal sealed class MutantBlackBoxCommand
     }
 
     /// <summary>The verdict's summary, without the tail of the node's log, which is in the run directory.</summary>
-    private static string Reason(Verdict verdict) => verdict.Validity == Validity.Valid ? "" : $": {verdict.Summary.Split("; its log")[0]}";
+    private static string Reason(Verdict verdict) => verdict.Validity == Validity.Valid ? "" : $": {Headline.WithoutLog(verdict)}";
 
     private IEnumerable<Plan> PlansOf(ParseResult parsed)
     {

@@ -150,9 +150,8 @@ internal static class MaelstromCheck
             .Where(kind => WorldCatalog.Has(WorldCatalog.Maelstrom, kind))
             .ToImmutableSortedDictionary(kind => kind, OfKind));
 
-    private static Ability OfKind(FaultKind kind) => MaelstromCluster.WhyNot(kind)?.Split(": ", 2) is [var words, var remedy]
-        ? Ability.Missing(words, remedy)
-        : new Ability(true, kind is FaultKind.Kill or FaultKind.Pause ? "signals" : "the harness is the network");
+    private static Ability OfKind(FaultKind kind) => MaelstromCluster.FindLack(kind)
+        ?? new Ability(true, kind is FaultKind.Kill or FaultKind.Pause ? "signals" : "the harness is the network");
 }
 
 /// <summary>Tries every fault family on a machine, as a run does before it starts.</summary>

@@ -2,6 +2,7 @@ using System.Net;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 using RaftTorture.Linux;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Docker.Nodes;
 
@@ -19,7 +20,7 @@ internal sealed class MemoryLimit(ContainerEngine engine, string container)
         }
         catch (Exception refused) when (refused.IsOfEngine())
         {
-            return Ability.Missing(WordsOf(refused), "leave memory out of --nemesis, or use Docker's engine");
+            return Ability.Missing(WordsOf(refused), $"{WorldCatalog.AdviceToOmit("memory")}, or use Docker's engine");
         }
     }
 

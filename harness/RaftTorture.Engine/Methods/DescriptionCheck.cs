@@ -139,7 +139,7 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
         async Task TestClusterAsync(ICluster cluster)
         {
             await cluster.StartAsync(interrupt);
-            print($"ok     {plan.Nodes.Length} nodes run in the {plan.World} world and respond");
+            print($"{ValidationCoverage.PassedStep}  {plan.Nodes.Length} nodes run in the {plan.World} world and respond");
             var namesSuccessor = system?.Checks(plan).Skipped.Contains(StatusVerdict.NamedSuccessor) is not true;
             await foreach (var step in new SmokeTest(cluster, StepTimeout) { NamesSuccessor = namesSuccessor }.PlayAsync(interrupt))
             {
@@ -196,7 +196,7 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
 
     private void Add(SmokeTestStep step)
     {
-        print($"{(step.IsRight ? "ok   " : "WRONG")}  {step.What}: {VisibleText.Sentence(step.Words)}");
+        print($"{(step.IsRight ? ValidationCoverage.PassedStep : "WRONG")}  {step.What}: {VisibleText.Sentence(step.Words)}");
         foreach (var answer in step.Answers)
             print($"         {VisibleText.Of(answer)}");
         if (step.Remedy is { } remedy && _remedies.Add(remedy))
@@ -215,7 +215,7 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
             : template.Repeat;
         var place = Occurrence.At($"step {_steps.Count}", ".", repeat) with { Report = Path.GetFileName(_directory.Value.Log) };
         string[] answers = step.Answers.Count == 0 ? [] : [$"Queried one by one, the nodes return: {string.Join("; ", step.Answers)}."];
-        var finding = $"Finding: the {step.What}: {step.Words}.";
+        var finding = $"{Occurrence.FindingLabel}the {step.What}: {step.Words}.";
         return step.Meaning switch
         {
             StepMeaning.Crash => Occurrences.FromCrash(

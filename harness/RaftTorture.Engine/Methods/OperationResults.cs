@@ -36,7 +36,7 @@ internal static class OperationResults
     /// <summary>The result of a test whose cluster did not start. A system need not be able to run alone.</summary>
     public static CaseResult NotStarted(CampaignCase each, RunRecord record)
     {
-        var why = Headline.WithErrorLine(record.Verdict).Split(": see the logs")[0];
+        var why = Headline.WithErrorLine(record.Verdict);
         var result = each.Operation == OperationTest.SingleNode.Name ? Skipped(each, OperationVerdict.DoesNotRunAlone(why))
             : Untested(each, $"the cluster did not start: {why}", new TrialOutcome.NotTriggered(why));
         return result with { Directory = "." };

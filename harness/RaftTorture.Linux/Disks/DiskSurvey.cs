@@ -36,9 +36,10 @@ internal sealed record FindLosses(string Path) : KernelRequest<DiskLosses>
 }
 
 /// <summary>What a power cut was seen to do to the files of a node.</summary>
-/// <param name="Clauses">One description for each lost change, such as <c>the rename of 'a' to 'b' was not fsynced</c>.</param>
+/// <param name="Changes">All changes that were lost.</param>
+/// <param name="Clauses">Descriptions of the first few, such as <c>the rename of 'a' to 'b' was not fsynced</c>.</param>
 /// <param name="IsTorn">Whether a file has kept some of its unflushed pages, and lost others.</param>
-internal sealed record DiskLosses(ImmutableArray<string> Clauses, bool IsTorn);
+internal sealed record DiskLosses(ImmutableArray<LostChange> Changes, ImmutableArray<string> Clauses, bool IsTorn);
 
 /// <summary>The files of a node before a power cut. Comparing them with the files after the cut shows what was lost.</summary>
 internal sealed partial class DiskSurvey
@@ -92,7 +93,7 @@ internal sealed partial class DiskSurvey
     {
         var ignored = _before.Select(each => each.Entry).Where(HasOnlyDebugLogs).Select(entry => entry.Id).ToHashSet();
         _before.RemoveAll(each => ignored.Contains(each.Entry.Id));
-        var (before, after, writes) = (_before.ToLookup(each => each.Entry.Id), new List<Entry>(), new List<string?>());
+        var (before, after, writes) = (_before.ToLookup(each => each.Entry.Id), new List<Entry>(), new List<Loss?>());
         var isTorn = false;
         foreach (var (entry, file) in OpenEach().Where(each => each.Entry.Name != _spared && !ignored.Contains(each.Entry.Id)))
         {
@@ -101,15 +102,16 @@ internal sealed partial class DiskSurvey
             {
                 var areKept = pages.ConvertAll(page => HasPage(file, page));
                 isTorn |= areKept.Contains(true) && areKept.Contains(false);
-                writes.Add(DescribeContent(earlier, entry.Bytes, areKept));
+                writes.Add(FindLostContent(earlier, entry.Bytes, areKept));
             }
         }
 
         RestoreSpared();
-        List<string> all = [.. DescribeNames(_before.ConvertAll(each => each.Entry), after), .. writes.OfType<string>()];
-        if (all.Count > MaxClauses)
-            all = [.. all[..(MaxClauses - 1)], $"{all.Count - MaxClauses + 1} more changes were not fsynced"];
-        return new([.. all], isTorn);
+        List<Loss> all = [.. FindLostNames(_before.ConvertAll(each => each.Entry), after), .. writes.OfType<Loss>()];
+        var clauses = all.ConvertAll(loss => loss.Clause);
+        if (clauses.Count > MaxClauses)
+            clauses = [.. clauses[..(MaxClauses - 1)], $"{clauses.Count - MaxClauses + 1} more changes were not fsynced"];
+        return new([.. all.Select(loss => loss.Change)], [.. clauses], isTorn);
     }
 
     private static List<UnflushedPage>[] KeptRanges(List<UnflushedPage> pages, PowerTail tail) => pages.Count < 2 ? [] : tail switch
@@ -140,8 +142,8 @@ internal sealed partial class DiskSurvey
         return RandomAccess.Read(file, now, page.Offset) == now.Length && now.AsSpan().SequenceEqual(page.Cached);
     }
 
-    /// <summary>Describes the lost creations, renames and deletions. A change to a directory stands for everything in it.</summary>
-    private static IEnumerable<string> DescribeNames(List<Entry> before, List<Entry> after)
+    /// <summary>Finds the lost creations, renames and deletions. A change to a directory stands for everything in it.</summary>
+    private static IEnumerable<Loss> FindLostNames(List<Entry> before, List<Entry> after)
     {
         var undone = before.ExceptBy(after.Select(each => (each.Id, each.Name)), each => (each.Id, each.Name)).ToList();
         var back = after.ExceptBy(before.Select(each => (each.Id, each.Name)), each => (each.Id, each.Name)).ToList();
@@ -149,20 +151,20 @@ internal sealed partial class DiskSurvey
         foreach (var entry in undone.Where(IsOutermost))
         {
             yield return backById[entry.Id].FirstOrDefault() is { } old
-                ? $"the rename of '{old.Name}' to '{entry.Name}' was not fsynced"
-                : $"the creation of '{entry.Name}' was not fsynced";
+                ? new(new(FileChange.Rename, old.Name, entry.Name), $"the rename of '{old.Name}' to '{entry.Name}' was not fsynced")
+                : new(new(FileChange.Creation, entry.Name), $"the creation of '{entry.Name}' was not fsynced");
         }
 
         var deleted = back.ExceptBy(undone.Select(each => each.Id), each => each.Id).ExceptBy(undone.Select(e => e.Name), e => e.Name);
         foreach (var entry in deleted.Where(IsOutermost))
-            yield return $"the unlink of '{entry.Name}' was not fsynced";
+            yield return new(new(FileChange.Unlink, entry.Name), $"the unlink of '{entry.Name}' was not fsynced");
 
         bool IsOutermost(Entry entry) => !changed.Contains(Path.GetDirectoryName(entry.Name)!);
     }
 
     /// <param name="areKept">For each page that was not flushed, whether the file has it now.</param>
     /// <returns>Null if nothing is lost.</returns>
-    private static string? DescribeContent(Entry before, long bytes, List<bool> areKept)
+    private static Loss? FindLostContent(Entry before, long bytes, List<bool> areKept)
     {
         var (name, first, lost) = (before.Name, areKept.IndexOf(false), areKept.Count(isKept => !isKept));
         var rest = bytes == before.Bytes ? "the file keeps its length, with zeros or old bytes there"
@@ -170,9 +172,10 @@ internal sealed partial class DiskSurvey
             : $"the file has {bytes:N0} of its {before.Bytes:N0} bytes";
         var pages = lost == 1 ? $"page {first + 1} of {areKept.Count} is lost"
             : $"{lost} of {areKept.Count} pages are lost, starting at page {first + 1}";
-        return bytes > before.Bytes ? $"the truncation of '{name}' was not fsynced"
-            : lost > 0 && lost < areKept.Count ? $"a write to '{name}' is torn: {pages}, and {rest}"
-            : lost > 0 || bytes < before.Bytes ? $"a write to '{name}' was not fsynced, and {rest}"
+        var write = new LostChange(FileChange.Write, name);
+        return bytes > before.Bytes ? new(new(FileChange.Truncation, name), $"the truncation of '{name}' was not fsynced")
+            : lost > 0 && lost < areKept.Count ? new(write, $"a write to '{name}' is torn: {pages}, and {rest}")
+            : lost > 0 || bytes < before.Bytes ? new(write, $"a write to '{name}' was not fsynced, and {rest}")
             : null;
     }
 
@@ -216,6 +219,8 @@ internal sealed partial class DiskSurvey
         RandomAccess.Write(file, _sparedContent, 0);
         RandomAccess.SetLength(file, _sparedContent.Length);
     }
+
+    private sealed record Loss(LostChange Change, string Clause);
 
     /// <param name="Id">Identifies the file across renames. The generation distinguishes a new file from a deleted one whose inode it
     /// reuses.</param>

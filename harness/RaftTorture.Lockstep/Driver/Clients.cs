@@ -151,8 +151,14 @@ internal sealed class Clients(Conductor conductor, long seed)
             _open.Remove(request);
             LastError = request is { IsOk: true } or { Completion: Completion.Fail { Error: HistoryEvent.CasMiss } } ? ""
                 : $"; the last response was an error from {request.Node} for a {request.Operation.F}{ErrorOf(request)}";
-            var text = $"{Describe(request.Operation)}: {AnswerOf(request)}";
-            Cluster.Record(new LockstepMove(MoveKind.Answer, request.Node) { Text = text });
+            var (operation, result) = (request.Operation, AnswerOf(request));
+            Cluster.Record(new LockstepMove(MoveKind.Answer, request.Node)
+            {
+                Text = $"{Describe(operation)}: {result}",
+                Operation = operation.Name,
+                Key = operation.Key,
+                Result = result,
+            });
             conductor.Checks.Publish(new ClusterEvent.RequestAnswered(request));
         }
     }

@@ -75,12 +75,17 @@ public static class Occurrences
         var run = RunSummary.Of(record);
         var place = Occurrence.At(where, directory, RepeatCommand.For(record)) with { Trigger = new(ClassesOf(record), IsTested: false) };
         var crashes = TrialFailure.CrashesIn(record.Verdict).Select(FromCrashInRun).ToList();
-        var incidents = (operation is null ? Diagnosis.WithoutCrashes(run) : LargestOfEachId(Diagnosis.WithoutCrashes(run), operation))
+        var otherFailures = Diagnosis.WithoutCrashes(run);
+        var incidents = (operation is null ? otherFailures : LargestOfEachId(otherFailures, operation))
             .Select(each => (each.First.Part, Seen: Named(FromIncident(each.First, each.Incident), each.First.Name)))
             .DistinctBy(each => (each.Seen.Id, each.Seen.Cause.Id))
             .ToList();
-        var first = record.Verdict.Parts.First(part => part.Validity == Validity.Invalid);
-        var primary = incidents.Find(each => each.Part == first).Seen ?? (first.NodeFailures is null ? null : crashes.FirstOrDefault());
+
+        // Shrinking keeps the failure of the first invalid part.
+        var firstInvalid = record.Verdict.Parts.First(part => part.Validity == Validity.Invalid);
+        var itsIncident = incidents.Find(each => each.Part == firstInvalid).Seen;
+        var itsCrash = firstInvalid.NodeFailures is null ? null : crashes.FirstOrDefault();
+        var primary = itsIncident ?? itsCrash;
         return [.. incidents.Select(each => each.Seen).Concat(crashes).Select(seen => seen with { IsSecondary = seen != primary })];
 
         Occurrence Named(Occurrence seen, TrialFailure failure) => seen with
@@ -101,15 +106,17 @@ public static class Occurrences
             var hasLimit = failure.Name.Harm == Harm.Stall
                 && failure.Part.Checker is LivenessVerdict.Name or LivenessVerdict.ProgressName or OperationVerdict.Name;
             var limit = hasLimit ? $" ({LivenessVerdict.HowToSetLimit})" : "";
-            var finding = $"Finding: {(failure.Violation?.Sentence ?? incident.Title).TrimEnd('.')}{limit}. {incident.Size}".TrimEnd();
-            var isMissing = operation is not null && failure.Violation?.Class == ViolationClass.StaleRead
-                && record.Verdict.Parts.Any(part => part is { Checker: RuleOutcome.Replicas, Validity: Validity.Invalid });
+            var sentence = (failure.Violation?.Sentence ?? incident.Title).TrimEnd('.');
+            var finding = $"{Occurrence.FindingLabel}{sentence}{limit}. {incident.Size}".TrimEnd();
+            var replicasDiffer = record.Verdict.Parts.Any(part => part is { Checker: RuleOutcome.Replicas, Validity: Validity.Invalid });
+            var isMissing = operation is not null && failure.Violation?.Class == ViolationClass.StaleRead && replicasDiffer;
             var title = (isMissing ? FindingTitle.MissingWrite : FindingTitle.SymptomOf(failure.Part, failure.Violation, record)) + inRun;
             return place with
             {
                 Title = title,
                 Story = [.. incident.Story, finding],
                 Cause = incident.Cause ?? new(FormerIdOf(failure.Part, failure.Violation), $"{title}.", failure.Part.Summary, ""),
+                ViolationNumber = NumberOf(failure.Violation, record),
                 Guess = incident.Cause?.Sentence,
             };
         }
@@ -133,7 +140,7 @@ public static class Occurrences
         return place with
         {
             Cause = new(failure.Id, LoggedError.Describe(crash), crash.Error ?? LoggedError.FindLine(crash.Log ?? []) ?? "", ""),
-            Story = [.. story, $"Finding: {LoggedError.Describe(crash, crash.Node)}"],
+            Story = [.. story, Occurrence.FindingLabel + LoggedError.Describe(crash, crash.Node)],
             FormerIds = failure.FormerIds,
             Harm = failure.Harm,
             Log = crash.Log ?? [],
@@ -158,10 +165,14 @@ public static class Occurrences
             FormerIds = Triggers.ParseId(failure.Id) is null ? [FormerIdOf(part, part.Violations().FirstOrDefault())] : [],
             Title = title,
             Harm = failure.Harm,
-            Story = [.. story, $"Finding: {(violation?.Sentence ?? part.Summary).TrimEnd('.')}."],
+            Story = [.. story, $"{Occurrence.FindingLabel}{(violation?.Sentence ?? part.Summary).TrimEnd('.')}."],
+            ViolationNumber = NumberOf(violation, trial),
             Cause = new(failure.Id, $"{title}.", part.Summary, ""),
         };
     }
+
+    private static int? NumberOf(Violation? violation, RunRecord test) =>
+        violation is not null && test.Verdict.Violations().ToList().IndexOf(violation) is >= 0 and var number ? number : null;
 
     /// <summary>The id that the first versions gave a failure without a likely cause.</summary>
     private static string FormerIdOf(Verdict part, Violation? violation) => LoggedError.Slug(

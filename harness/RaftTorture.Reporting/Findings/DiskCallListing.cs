@@ -49,33 +49,38 @@ internal static class DiskCallListing
             .Where(fault => fault is { IsHeal: false, Kind: FaultKind.Kill or FaultKind.Power } && fault.Nodes?.Contains(node) is true)
             .Where(fault => fault.StartNs <= test.EndNs).ToList();
         var cuts = crashes.FindAll(crash => crash.Kind == FaultKind.Power);
-        var calls = WithoutDebugLogs(test.DiskCalls.GetValueOrDefault(node) ?? [], cuts).FindAll(call => call.TimeNs <= test.EndNs);
+        var calls = WithoutDebugLogs(test.DiskCalls.GetValueOrDefault(node) ?? [], cuts.SelectMany(cut => LostBy(node, cut)))
+            .FindAll(call => call.TimeNs <= test.EndNs);
         var marks = Durability.FindUnsynced(calls, cuts.Select(cut => cut.EndNs));
         var rows = calls.Select((call, n) => marks.TryGetValue(n, out var mark) && cuts.First(e => e.EndNs >= call.TimeNs) is var cut
-            ? new Row(call.TimeNs, call, mark.Why) { IsLost = cut.StartNs >= test.StartNs && WasLost(call, mark.File, cut) }
+            ? new Row(call.TimeNs, call, mark.Why)
+            {
+                IsLost = cut.StartNs >= test.StartNs && LostBy(node, cut).Any(lost => Undoes(lost, call, mark.File)),
+            }
             : new Row(call.TimeNs, call, ""));
         var ends = crashes.Select(crash => new Row(crash.EndNs, null, crash.Kind == FaultKind.Power ? "POWER CUT" : "KILL -9"));
         return Fold(rows.Concat(ends).OrderBy(row => row.TimeNs), test);
     }
 
-    /// <summary>Whether the comparison of the node's files before and after a power cut has named this change.</summary>
-    private static bool WasLost(LoggedDiskCall call, string written, Receipt cut) => call.Name switch
+    /// <summary>Whether a change that a power cut was seen to lose undoes this call.</summary>
+    /// <param name="written">The name that the call's file had at the power cut.</param>
+    private static bool Undoes(LostChange lost, LoggedDiskCall call, string written) => (call.Name, lost.Kind) switch
     {
-        "rename" => Names(cut, "rename of", call.File) || Names(cut, "' to", written) || Names(cut, "creation of", written),
-        "unlink" => Names(cut, "unlink of", call.File),
-        "truncate" => Names(cut, "truncation of", written),
-        "write" => Names(cut, "write to", written) || Names(cut, "creation of", written),
-        _ => Names(cut, "creation of", call.File),
+        ("rename", FileChange.Rename) => lost.File == call.File || lost.NewName == written,
+        ("unlink", FileChange.Unlink) or ("open" or "mkdir", FileChange.Creation) => lost.File == call.File,
+        ("rename" or "write", FileChange.Creation) or ("truncate", FileChange.Truncation) or ("write", FileChange.Write) =>
+            lost.File == written,
+        _ => false,
     };
 
-    private static bool Names(Receipt cut, string change, string file) => cut.Evidence.Contains($"{change} '{file}'");
+    private static IEnumerable<LostChange> LostBy(string node, Receipt cut) => (cut.LostChanges ?? []).Where(lost => lost.Node == node);
 
     /// <summary>Leaves out the writes to files that the node never fsyncs or renames, unless a disk fault has hit them.</summary>
-    private static List<LoggedDiskCall> WithoutDebugLogs(LoggedDiskCall[] calls, List<Receipt> cuts)
+    private static List<LoggedDiskCall> WithoutDebugLogs(LoggedDiskCall[] calls, IEnumerable<LostChange> losses)
     {
         var data = calls.Where(call => call is not { Name: "write" or "open" or "truncate", Fault: "" })
             .SelectMany(call => (string[])[call.File, call.NewName]).ToHashSet();
-        data.UnionWith(calls.Select(call => call.File).Distinct().Where(file => cuts.Exists(cut => Names(cut, "", file))));
+        data.UnionWith(losses.SelectMany(lost => (string[])[lost.File, lost.NewName]).Except([""]));
         return [.. calls.Where(call => data.Contains(call.File))];
     }
 

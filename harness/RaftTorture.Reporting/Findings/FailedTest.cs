@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Results;
@@ -21,9 +22,11 @@ internal sealed class FailedTest
     public FailedTest(Occurrence seen, RunRecord record)
     {
         Record = record;
-        Violation = record.Verdict.Violations().FirstOrDefault(each => seen.Story[^1].Contains(each.Sentence.TrimEnd('.')));
-        Crash = TrialFailure.CrashesIn(record.Verdict)
-            .FirstOrDefault(each => seen.Story[^1].Contains(LoggedError.Describe(each, each.Node)));
+        Crash = TrialFailure.CrashesIn(record.Verdict).FirstOrDefault(each => LoggedError.IdOf(each) == seen.Cause.Id);
+
+        // An earlier journal has no number, but it has a copy of the violation's stored sentence.
+        Violation = seen.ViolationNumber is { } number ? record.Verdict.Violations().ElementAtOrDefault(number)
+            : record.Verdict.Violations().FirstOrDefault(each => seen.Story[^1].Contains(each.Sentence.TrimEnd('.')));
         var steps = Story.Steps(record);
         (_steps, HasEarlierTests) = (steps.FindAll(step => !step.IsAboutEarlierTests), steps.Exists(step => step.IsAboutEarlierTests));
         Timeline = _steps is [] ? seen.Story : [.. _steps.SkipLast(1).Select(step => step.Sentence), seen.Story[^1]];
@@ -67,7 +70,9 @@ internal sealed class FailedTest
     /// <summary>Returns all nodes: first <see cref="Node"/>, and then those that the finding's sentence names, in its order.</summary>
     public List<string> NodesByRelevance()
     {
-        var named = Timeline[^1].Split(' ').Select(word => word.TrimEnd(',', ':', ';', '.')).Prepend(Node);
+        // Only the names matter, whatever words and punctuation surround them.
+        var named = Record.Plan.Nodes.Select(node => Regex.Match(Timeline[^1], $@"(?<![\w-]){Regex.Escape(node)}(?![\w-])"))
+            .Where(name => name.Success).OrderBy(name => name.Index).Select(name => name.Value).Prepend(Node);
         return [.. named.OfType<string>().Where(Record.Plan.Nodes.Contains).Union(Record.Plan.Nodes)];
     }
 

@@ -1,3 +1,4 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Results;
 using RaftTorture.Lockstep;
@@ -5,6 +6,7 @@ using RaftTorture.Reporting.Incidents;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Reporting.Rules;
 
@@ -73,8 +75,7 @@ public static class Story
 
         if (record.Moves.IsEmpty || record.Verdict.Validity != Validity.Invalid)
             yield break;
-        var prefix = $"read {violation?.FirstImpossible.Key}: ";
-        moves.RemoveAll(move => IsRead(move) && !move.Text!.StartsWith(prefix, StringComparison.Ordinal));
+        moves.RemoveAll(move => IsRead(move) && move.Key != violation?.FirstImpossible.Key);
         if (late is not null)
         {
             var answered = IncidentStory.Answered(new(late.Asked, late.Answer));
@@ -88,16 +89,15 @@ public static class Story
             yield return new($"By then {answer.Node} has {IncidentStory.Answered(new(asked, answer))}.", []);
         }
         else if (stage == MoveKind.Audit
-            && moves.Where(IsRead).Select(read => $"{read.Text![prefix.Length..]} from {read.Node}").ToList() is [_, ..] answers)
+            && moves.Where(IsRead).Select(read => $"{read.Result} from {read.Node}").ToList() is [_, ..] answers)
         {
             yield return new($"The reads of {violation!.FirstImpossible.Key} return: {string.Join(", ", answers)}.", [.. moves]);
             moves.Clear();
         }
 
-        yield return new($"Finding: {(violation?.Sentence ?? FindingOf(record.Verdict)).TrimEnd('.')}.", [.. moves]);
+        yield return new($"{Occurrence.FindingLabel}{(violation?.Sentence ?? FindingOf(record.Verdict)).TrimEnd('.')}.", [.. moves]);
 
-        static bool IsRead(LockstepMove move) =>
-            move.Kind == MoveKind.Answer && move.Text?.StartsWith("read ", StringComparison.Ordinal) is true;
+        static bool IsRead(LockstepMove move) => move is { Kind: MoveKind.Answer, Operation: Functions.Read };
     }
 
     /// <returns>The index of the action with which each test of the cluster began, and the number of the test to show.</returns>

@@ -99,7 +99,7 @@ internal sealed partial class StorySection
         { Kind: MoveKind.Role, Amount: 0 } role => role.Text ?? "no leader",
         { Kind: MoveKind.Role } role => role.Text is null ? $"term {role.Amount}" : $"leads term {role.Amount}",
         { Kind: MoveKind.Request } => $"→ {row[^1].Text}{More(row)}",
-        { Kind: MoveKind.Answer } => $"← {row[^1].Text?.Split(' ', 2)[^1]}{More(row)}",
+        { Kind: MoveKind.Answer } => $"← {row[^1].Key}: {row[^1].Result}{More(row)}",
         var other => $"{other.Text}",
     };
 

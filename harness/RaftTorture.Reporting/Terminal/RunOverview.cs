@@ -25,7 +25,7 @@ internal static class RunOverview
         if (string.Join(", ", passed.Select(part => part.Checker)) is not "" and var names)
             yield return ("passed", names);
         foreach (var (id, message) in OperationVerdict.WarningsOf(verdict))
-            yield return ("warning", $"{id}: {message.Replace("warning: ", "", StringComparison.Ordinal)}");
+            yield return ("warning", $"{id}: {message}");
         if (NotTested(summary.Record) is [_, ..] gaps)
             yield return ("not tested", $"{FaultWords.Listed(gaps)}; the report and --details say why");
     }

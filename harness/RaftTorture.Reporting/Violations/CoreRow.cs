@@ -1,3 +1,4 @@
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
 
@@ -79,7 +80,7 @@ public sealed record CoreRow(string Operation, string Process, long BeganNs, lon
     }
 
     private static string ProcessOf(HistoryEvent invocation, string sentence) =>
-        $"{invocation.Process} (event {invocation.Index})" is var exact && sentence.Contains($"process {exact}", StringComparison.Ordinal) ? exact : $"{invocation.Process}";
+        SummaryParts.ProcessAt(invocation) is var exact && sentence.Contains($" {exact}") ? exact : $"{invocation.Process}";
 
     private static OperationRole PartOf(CoreOperation operation, Violation violation) => (violation.IsCulprit(operation), operation.IsForcing) switch
     {

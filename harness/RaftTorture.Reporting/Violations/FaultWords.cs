@@ -70,9 +70,7 @@ internal static class FaultWords
             return $"no message from {Listed(from)} reached {Listed(to)}";
 
         // The table of faults has the links of other shapes, which are too many for a sentence.
-        return partition.Shape?.StartsWith("only ", StringComparison.Ordinal) is true
-            ? $"links were cut so that {partition.Shape.Replace(" can ", " could ")}"
-            : $"the network was partitioned ({partition.Shape})";
+        return $"the network was partitioned ({partition.Shape})";
     }
 
     private static string Who(string[] nodes, IReadOnlyCollection<string> all) =>

@@ -13,8 +13,7 @@ namespace RaftTorture.Reporting.Violations;
 public sealed record Headline(string Lead, (string Which, string Sentence)? Example, IReadOnlyList<string> LogTail)
 {
     private const string FirstViolation = "first violation";
-    private const string LogEnds = "; its log ends: ";
-    private const string NoKey = "the only key: ";
+    private const string NoKey = $"{SummaryParts.OnlyKey}: ";
     private const int MaxOptionsLength = 200;
 
     /// <summary>The line of <see cref="LogTail"/> that most likely has the error; null if none looks like one.</summary>
@@ -40,7 +39,7 @@ public sealed record Headline(string Lead, (string Which, string Sentence)? Exam
             ? ("example", headline.Example?.Sentence ?? violation.Sentence)
             : ((string, string)?)null;
         var totals = first.Keys.IsEmpty
-            || Deciding(run.Verdict).Any(part => part.Summary.Contains($"; {FirstViolation}: ", StringComparison.Ordinal));
+            || Deciding(run.Verdict).Any(part => part.Summary.Contains(SummaryParts.BeforeExample, StringComparison.Ordinal));
         return totals && headline.Example is not null
             ? headline
             : headline with { Lead = first.Title + Options(run.Plan), Example = example };
@@ -61,7 +60,7 @@ public sealed record Headline(string Lead, (string Which, string Sentence)? Exam
     public override string ToString() =>
         Lead + (Example is var (which, sentence) ? $"; {which}: {sentence}" : "")
         + (LogTail.Count > 1 && ErrorLine is { } error ? $"; it logged: {error}"
-            : LogTail.Count == 0 ? "" : LogEnds + string.Join(" | ", LogTail));
+            : LogTail.Count == 0 ? "" : $"; {LoggedError.QuoteTail(LogTail)}");
 
     /// <summary>
     /// Returns the chain from an invalid verdict down to the part that decided it. Each step takes the invalid part with the same summary,
@@ -76,7 +75,7 @@ public sealed record Headline(string Lead, (string Which, string Sentence)? Exam
     {
         foreach (var log in verdict.Parts.Prepend(verdict).SelectMany(part => part.NodeFailures ?? []).Select(failure => failure.Log ?? []))
         {
-            if (LogEnds + string.Join(" | ", log) is var tail && verdict.Summary.EndsWith(tail, StringComparison.Ordinal))
+            if ($"; {LoggedError.QuoteTail(log)}" is var tail && verdict.Summary.EndsWith(tail, StringComparison.Ordinal))
                 return (verdict.Summary[..^tail.Length], log);
         }
 
@@ -108,7 +107,8 @@ public sealed record Headline(string Lead, (string Which, string Sentence)? Exam
         if (shown.RulesOut is not null && keyed is null)
             return (Anomalies(checker.Parts.Count == 0 ? [last] : checker.Parts), ("worst anomaly", summary));
         var isFirst = checker.Violations().All(other => other.FirstImpossible.Index >= shown.FirstImpossible.Index);
-        var (totals, sentence) = summary.Split($"; {FirstViolation}: ", 2) is [var counted, var rest] ? (counted, rest) : (null, summary);
+        var (totals, sentence) =
+            summary.Split(SummaryParts.BeforeExample, 2) is [var counted, var rest] ? (counted, rest) : (null, summary);
         sentence = sentence.StartsWith(NoKey, StringComparison.Ordinal) ? sentence[NoKey.Length..] : sentence;
         totals ??= keyed is not null && KeyCount(keyed) != 1 ? InvalidKeys(keyed) : null;
         return totals is null ? ($"{FirstViolation}: {sentence}", null) : (totals, (isFirst ? FirstViolation : "one violation", sentence));

@@ -186,13 +186,11 @@ internal sealed class Nemesis(
         if (fault.IsHeal && !(IsGivenUp(fault) && effect is { Confirmed: false, ExitsAtStart.IsEmpty: true }))
             _exitsAtStart[fault] = effect.ExitsAtStart;
         var ended = recorder.Record(eventPosition => HistoryEventFactory.Fault(eventPosition, fault, evidence, effect.Confirmed ? null : "unconfirmed"));
-        var receipt = RecordedFaults.CreateReceipt(fault, effect.Confirmed, evidence, startNs, ended.TimeNs) with
+        var receipt = effect.ToReceipt(fault, startNs, ended.TimeNs) with
         {
+            Evidence = evidence,
             Cause = faultCause?.Name,
             Step = fault.IsHeal ? null : FaultText.Write(fault),
-            Losses = effect.Losses.IsEmpty ? null : [.. effect.Losses.Distinct()],
-            Killed = effect.Killed.IsEmpty ? null : [.. effect.Killed.Select(each => each.Node)],
-            StopLimits = effect.Killed.IsEmpty ? null : [.. effect.Killed.Select(each => each.Limit).Distinct()],
         };
         _hasSlowStart = effect.IsStillStarting;
         _receipts = _receipts.Add(receipt);

@@ -1,17 +1,21 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Running.Files;
 
 /// <summary>
 /// Recovers the fields that earlier versions recorded only as text. The wording here is theirs, and does not follow later changes.
 /// </summary>
-internal static class OlderRuns
+internal static partial class OlderRuns
 {
     public static Receipt AddFields(Receipt receipt)
     {
+        if (receipt is { Kind: FaultKind.Power, Nodes: { } nodes, LostChanges: null } && ParseLosses(receipt, nodes) is [_, ..] losses)
+            return receipt with { LostChanges = losses };
         if (receipt.Nodes is not null)
             return receipt;
         if (receipt.Kind != FaultKind.Partition || receipt.Description.Split(": ", 2) is not [var shape, var cut])
@@ -33,8 +37,22 @@ internal static class OlderRuns
         AnswerStatus = verdict.AnswerStatus ?? ParseStatus(verdict.Facts.FirstOrDefault(fact => fact.Key == "raw answer").Value),
     };
 
+    public static LockstepMove AddFields(LockstepMove move) =>
+        move is { Kind: MoveKind.Answer, Result: null, Text: { } text } && Response().Match(text) is { Success: true, Groups: var parts }
+            ? move with { Operation = parts["operation"].Value, Key = parts["key"].Value, Result = parts["result"].Value }
+            : move;
+
     /// <param name="answer">Such as "503 not ready".</param>
     public static int? ParseStatus(string? answer) => int.TryParse(answer?.Split(' ')[0], out var status) ? status : null;
+
+    /// <summary>The text does not say which of the nodes has lost a change, so it counts for each of them.</summary>
+    private static LostChange[] ParseLosses(Receipt cut, IEnumerable<string> nodes) =>
+    [
+        .. from loss in Loss().Matches(cut.Evidence)
+           let kind = Enum.Parse<FileChange>(loss.Groups["kind"].Value, ignoreCase: true)
+           from node in nodes
+           select new LostChange(kind, loss.Groups["file"].Value, loss.Groups["new"].Value) { Node = node },
+    ];
 
     private static string NodesText(Receipt receipt) => (receipt.Kind, receipt.Description) switch
     {
@@ -58,4 +76,10 @@ internal static class OlderRuns
         && double.TryParse(time.Split(' ')[0], CultureInfo.InvariantCulture, out var seconds)
             ? new(node.Split(' ')[0], (long)(seconds * 1e9), verdict.Summary.Contains(" does not start again with its data: "))
             : null;
+
+    [GeneratedRegex("(?<kind>creation|rename|unlink|truncation|write) (?:of|to) '(?<file>[^']*)'(?: to '(?<new>[^']*)')?")]
+    private static partial Regex Loss();
+
+    [GeneratedRegex(@"^(?:resent )?(?<operation>\S+) (?<key>\S*): (?<result>.*)", RegexOptions.Singleline)]
+    private static partial Regex Response();
 }

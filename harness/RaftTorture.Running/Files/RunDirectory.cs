@@ -165,7 +165,7 @@ public sealed partial class RunDirectory
             Claims = [.. JsonLines.Read<LeaderClaims>(directory.Claims, notice)],
             Statuses = directory.ReadStatuses(notice),
             Incidents = resultsFile.Incidents,
-            Moves = [.. JsonLines.Read<LockstepMove>(directory.Moves, notice)],
+            Moves = [.. JsonLines.Read<LockstepMove>(directory.Moves, notice).Select(OlderRuns.AddFields)],
             Coverage = resultsFile.Coverage,
         };
     }

@@ -23,6 +23,9 @@ public static partial class LoggedError
     /// <summary>How likely a line is to explain an exit: 2 for a panic or similar, 1 for an error, otherwise 0.</summary>
     public static int Rank(string line) => Fatal().IsMatch(Start(line)) ? 2 : Error().IsMatch(Start(line)) ? 1 : 0;
 
+    /// <summary>Quotes the last log lines of a node at the end of a summary, from which a report removes them again.</summary>
+    internal static string QuoteTail(IEnumerable<string> lines) => $"its log ends: {string.Join(" | ", lines)}";
+
     /// <summary>The line that most likely has the error; null if none looks like one.</summary>
     public static string? FindLine(IEnumerable<string> log) => log.Where(line => Rank(line) > 0).Reverse().MaxBy(Rank);
 

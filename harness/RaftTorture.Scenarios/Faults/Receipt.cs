@@ -51,6 +51,10 @@ public sealed record Receipt(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Losses { get; init; }
 
+    /// <summary>The same changes as values, however many they are. <see cref="Losses"/> describes only the first few.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<LostChange>? LostChanges { get; init; }
+
     /// <summary>For a shutdown: the nodes that did not exit in time, and were killed. Null if there were none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Killed { get; init; }
@@ -61,6 +65,23 @@ public sealed record Receipt(
 
     /// <summary>Whether the fault ends by itself, so that there is nothing to heal.</summary>
     public bool IsMomentary() => Kind.IsMomentary() || this is { Kind: FaultKind.Custom, IsHeal: false, HealedBy: null };
+}
+
+/// <summary>A change of a file that a power cut has undone.</summary>
+/// <param name="File">Relative to the node's data directory. For a rename it is the old name.</param>
+/// <param name="NewName">Empty unless it is a rename.</param>
+public sealed record LostChange(FileChange Kind, string File, string NewName = "")
+{
+    public string Node { get; init; } = "";
+}
+
+public enum FileChange
+{
+    Creation,
+    Rename,
+    Unlink,
+    Truncation,
+    Write,
 }
 
 /// <summary>Why a fault was applied at this moment, if it was not simply due in its family's schedule.</summary>

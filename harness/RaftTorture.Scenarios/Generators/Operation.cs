@@ -178,6 +178,9 @@ public abstract record Completion
     {
         /// <summary>Whether the node reported success, but its result could not be parsed. The target file may be at fault.</summary>
         internal bool IsUnreadable { get; init; }
+
+        /// <summary>Whether a client program has exited or broken its protocol, which says nothing about the system.</summary>
+        internal bool IsClientFailure { get; init; }
     }
 }
 

@@ -17,7 +17,7 @@ internal static class OperationVerdict
     /// <summary>The name of the part, and of the warning, about nodes that had to be killed after their stop signal.</summary>
     public const string SlowShutdown = "slow-shutdown";
 
-    private const string WarningFact = "warning";
+    private const string WarningFact = "warning", WarningLabel = "warning: ";
 
     public static readonly Symptom
         NoWrites = Stall("no-writes", "Cluster stops accepting writes"),
@@ -96,14 +96,14 @@ internal static class OperationVerdict
         from part in run.Parts
         from fact in part.Facts
         where fact.Key == WarningFact && IsWarning(part)
-        select (fact.Value, part.Warning ?? part.Summary);
+        select (fact.Value, part.Warning ?? part.Summary.Replace(WarningLabel, "", StringComparison.Ordinal));
 
     private static Symptom Stall(string id, string title, string part = Name) => new(id, title, Harm.Stall, part, StoredText: id);
 
     private static bool IsWipe(Receipt receipt) => receipt is { Kind: FaultKind.Kill, F: Fault.Wipe.Name };
 
     private static Verdict Warn(Verdict failure, string id, NodeChecks checks) => checks.FailOn.Contains(id) ? failure
-        : new(id == SlowShutdown ? id : Name, Validity.Valid, $"warning: {failure.Summary}")
+        : new(id == SlowShutdown ? id : Name, Validity.Valid, WarningLabel + failure.Summary)
         {
             Facts = [new(WarningFact, id)],
             Warning = failure.Summary,

@@ -23,7 +23,7 @@ public static class WorldCatalog
     public const string Lockstep = "lockstep";
 
     /// <summary>The message for a family that an opened world lacks, or did not prepare because the plan does not name it.</summary>
-    internal const string NoSuchFamily = "this world does not support it: leave it out of --nemesis, or use another --world";
+    internal static readonly string NoSuchFamily = $"this world does not support it: {AdviceToOmit()}, or use another --world";
 
     private static readonly ImmutableArray<FaultKind> AllKinds = [.. Enum.GetValues<FaultKind>()];
 
@@ -60,9 +60,15 @@ public static class WorldCatalog
     /// <summary>The traits of the plan's world.</summary>
     public static WorldTraits Traits(this Plan plan) => Find(plan.World);
 
-    /// <summary>Removes the advice about <c>--nemesis</c> from a world's message, for a user who did not ask for that family.</summary>
-    internal static string WithoutAdviceToOmit(string reason) =>
-        Regex.Replace(reason, @"leave \w+ out of --nemesis, or |(:|, or) leave \w+ out of --nemesis$", "");
+    /// <summary>The advice for a fault family that is not available.</summary>
+    internal static string AdviceToOmit(string families = "it") => $"leave {families} out of --nemesis";
+
+    /// <summary>Removes the <see cref="AdviceToOmit"/> from a world's message, for a user who did not ask for that family.</summary>
+    internal static string WithoutAdviceToOmit(string reason)
+    {
+        var advice = AdviceToOmit(@"[\w, ]+?");
+        return Regex.Replace(reason, $"{advice}, or |(:|, or) {advice}$", "");
+    }
 }
 
 /// <summary>What a world can do. Code asks for a trait, not for the name of a world.</summary>

@@ -18,6 +18,8 @@ namespace RaftTorture.Systems.Described;
 /// <param name="errors">Receives what the program writes to its standard error.</param>
 internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorOutput errors) : IClientProgram
 {
+    private const string NoAnswerInTime = "no answer in time";
+
     private static readonly TimeSpan StderrTimeout = TimeSpan.FromSeconds(1);
 
     private Process? _program;
@@ -76,8 +78,9 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
         errors.Secrets.NoteSent(operation);
         var (answer, why, isSent) = await AskAsync(request, deadline);
         var completion = answer is not null ? ClientProgramProtocol.Completion(operation, answer, syntax)
-            : isSent ? OperationSyntax.Unclear(operation, why)
-            : new Completion.Fail(why);
+            : !isSent ? new Completion.Fail(why)
+            : why == NoAnswerInTime ? OperationSyntax.Unclear(operation, why)
+            : OperationSyntax.ClientFailed(operation, why);
         Space?.Record(operation, completion);
         return errors.Secrets.OmitFrom(operation, completion);
     }
@@ -103,7 +106,7 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
         catch (Exception silent) when (silent is IOException or OperationCanceledException)
         {
             var stderr = await EndAsync(); // A late answer could be mistaken for the next operation's.
-            return (null, silent is IOException ? $"the client program ended{LastLine(stderr)}" : "no answer in time", true);
+            return (null, silent is IOException ? $"the client program ended{LastLine(stderr)}" : NoAnswerInTime, true);
         }
     }
 
@@ -363,7 +366,7 @@ internal static class ClientProgramProtocol
     private static Completion Invalid(Operation operation, string line, bool isSuccess)
     {
         var why = $"the client program answered '{line}', which is not valid in the protocol";
-        return isSuccess ? OperationSyntax.Unreadable(operation, why) : OperationSyntax.Unclear(operation, why);
+        return isSuccess ? OperationSyntax.Unreadable(operation, why) : OperationSyntax.ClientFailed(operation, why);
     }
 
     private static string[] WordsOf(string line) => line.Trim().Split(' ', 2);

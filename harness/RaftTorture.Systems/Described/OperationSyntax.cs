@@ -56,6 +56,10 @@ internal sealed record OperationSyntax(string Workload, string F, string Verb, s
     public static Completion Unreadable(Operation operation, string why) =>
         IsReadOnly(operation.F) ? new Completion.Fail(why) : new Completion.Unknown(why) { IsUnreadable = true };
 
+    /// <summary>Like <see cref="Unclear"/>, if a client program has exited or broken its protocol.</summary>
+    public static Completion ClientFailed(Operation operation, string why) =>
+        IsReadOnly(operation.F) ? new Completion.Fail(why) : new Completion.Unknown(why) { IsClientFailure = true };
+
     /// <summary>The failure of a watch whose revision was compacted; null if the text is not a revision.</summary>
     public static Completion? Compacted(string? oldest) =>
         Number(oldest) is { } revision ? new Completion.Fail(StreamWorkloads.Compacted, revision) : null;

@@ -54,6 +54,7 @@ internal sealed class PowerInjector(
         return effect with
         {
             Losses = [.. cuts.Values.SelectMany(cut => cut.Losses.Clauses)],
+            LostChanges = [.. cuts.SelectMany(cut => cut.Value.Losses.Changes.Select(change => change with { Node = cut.Key.Id }))],
             HasTornWrite = cuts.Values.Any(cut => cut.Losses.IsTorn),
         };
     }
@@ -72,7 +73,7 @@ internal sealed class PowerCut(IKernel kernel, IWorldNode node, INodeDisk disk, 
     private WitnessReading? _placed;
 
     /// <summary>What the disk lost. It is set by <see cref="EndAsync"/>.</summary>
-    public DiskLosses Losses { get; private set; } = new([], IsTorn: false);
+    public DiskLosses Losses { get; private set; } = new([], [], IsTorn: false);
 
     /// <summary>Stops the node, so that it no longer writes or sends.</summary>
     /// <remarks>The disk is opened here, because the exit of a container would otherwise unmount it, which flushes everything.</remarks>

@@ -5,6 +5,7 @@ using RaftTorture.Linux.Points;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Points;
+using RaftTorture.Scenarios.Plans;
 using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Faults;
@@ -42,7 +43,7 @@ internal sealed class SystemCallPointInjector(InjectorContext context) : IInject
     public static async Task<Ability> ProbeAsync(IKernel kernel, CancellationToken cancellation)
     {
         if (WatchedProgram.WhyMissing is { } why)
-            return Ability.Missing(why, "leave point out of --nemesis");
+            return Ability.Missing(why, WorldCatalog.AdviceToOmit("point"));
         await kernel.AskAsync(new ProbePoints(), cancellation);
         return new Ability(true, "system calls held by seccomp");
     }

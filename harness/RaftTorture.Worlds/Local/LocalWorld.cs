@@ -33,7 +33,8 @@ internal sealed class LocalWorld(LocalWorldOptions options) : IWorld
     private static readonly Ability Proxies = new(true, "proxies in the harness");
 
     private static readonly Ability NoPause =
-        Ability.Missing("Windows cannot pause a process (SIGSTOP is POSIX)", "leave pause out of --nemesis, or run on Linux or macOS");
+        Ability.Missing(
+            "Windows cannot pause a process (SIGSTOP is POSIX)", $"{WorldCatalog.AdviceToOmit("pause")}, or run on Linux or macOS");
 
     private readonly string _mark = $"{Guid.NewGuid():n}";
     private readonly ProcessLauncher _launcher = new();

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Linux;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios;
@@ -81,11 +82,15 @@ public sealed class MaelstromCluster : ICluster
     }
 
     /// <inheritdoc cref="ICluster.WhyUnsupported"/>
-    public static string? WhyNot(FaultKind kind) => kind switch
+    public static string? WhyNot(FaultKind kind) => FindLack(kind) is { } lack ? $"{lack.Words}: {lack.Remedy}" : null;
+
+    /// <returns>Null if this world can inject that kind of fault.</returns>
+    public static Ability? FindLack(FaultKind kind) => kind switch
     {
-        FaultKind.Pause when OperatingSystem.IsWindows() => "Windows cannot pause a process (SIGSTOP is POSIX): leave pause out of --nemesis",
+        FaultKind.Pause when OperatingSystem.IsWindows() =>
+            Ability.Missing("Windows cannot pause a process (SIGSTOP is POSIX)", WorldCatalog.AdviceToOmit("pause")),
         FaultKind.Partition or FaultKind.Packet or FaultKind.Kill or FaultKind.Pause => null,
-        _ => "the maelstrom world does not support it: leave it out of --nemesis",
+        _ => Ability.Missing("the maelstrom world does not support it", WorldCatalog.AdviceToOmit()),
     };
 
     /// <inheritdoc/>

@@ -107,7 +107,7 @@ internal sealed partial class NodeLog : IDisposable
     }
 
     /// <summary>The <see cref="LastLines"/> joined into one line, for a message.</summary>
-    public string Tail => LastLines is [_, ..] lines ? $"its log ends: {string.Join(" | ", lines)}" : "its log is empty";
+    public string Tail => LastLines is [_, ..] lines ? LoggedError.QuoteTail(lines) : "its log is empty";
 
     /// <summary>
     /// For a message about a node that still runs, whose last lines are mostly routine: the last line, a recent error or else the line
@@ -123,7 +123,7 @@ internal sealed partial class NodeLog : IDisposable
                     ? [reason, "...", _tail.Last()]
                     : [.. _tail.TakeLast(2)];
                 return lines is [] ? "its log is empty"
-                    : $"its log ends: {string.Join(" | ", lines.Select(LogPatterns.Shorten))}; see {_path}";
+                    : $"{LoggedError.QuoteTail(lines.Select(LogPatterns.Shorten))}; see {_path}";
             }
         }
     }

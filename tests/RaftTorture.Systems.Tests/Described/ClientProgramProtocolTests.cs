@@ -27,8 +27,9 @@ public sealed class ClientProgramProtocolTests
         new(Write, "OK", new Completion.Ok(Value.Of("b"))),
         new(Write, "FAIL not leader", new Completion.Fail("not leader")),
         new(Write, "INFO", new Completion.Unknown("unknown")),
-        new(Write, "Traceback (most recent call last):", new Completion.Unknown("the client program answered 'Traceback (most recent call last):', which is not valid in the protocol")),
-        new(Write, "NIL", new Completion.Unknown("the client program answered 'NIL', which is not valid in the protocol")),
+        new(Write, "Traceback (most recent call last):",
+            ClientFailure("the client program answered 'Traceback (most recent call last):', which is not valid in the protocol")),
+        new(Write, "NIL", ClientFailure("the client program answered 'NIL', which is not valid in the protocol")),
         new(Operation.Delete("k"), "OK", new Completion.Ok(Value.Absent)),
         new(Operation.Delete("k"), "NIL", new Completion.Ok(Value.Absent)),
         new(Cas, "OK", new Completion.Ok(Cas.Value)),
@@ -112,7 +113,9 @@ public sealed class ClientProgramProtocolTests
     {
         await using var client = new ClientProgram(["sh", "-c", "read line; echo of nothing >&2"], new ClientErrorOutput());
 
-        Assert.That(await client.InvokeAsync(Write, CancellationToken.None), Is.EqualTo(new Completion.Unknown("the client program ended without an answer: of nothing")));
+        Assert.That(
+            await client.InvokeAsync(Write, CancellationToken.None),
+            Is.EqualTo(ClientFailure("the client program ended without an answer: of nothing")));
     }
 
     [Test]
@@ -168,4 +171,6 @@ public sealed class ClientProgramProtocolTests
 
         Assert.That((status?.IsLeader, monitor.IgnoredAnswers.SingleOrDefault()), Is.EqualTo((leads, unread)));
     }
+
+    private static Completion.Unknown ClientFailure(string why) => new(why) { IsClientFailure = true };
 }

@@ -75,8 +75,21 @@ public sealed partial class PowerCutStateTests
 
         var effect = await CutAsync(rig, tail);
 
-        Assert.That(effect.Losses.Select(loss => loss.Split('\'')[1]), Is.EqualTo(files));
+        Assert.That(effect.LostChanges.Select(lost => lost.File), Is.EqualTo(files));
         Assert.That(effect.HasTornWrite, Is.False);
+    }
+
+    [Test]
+    public async Task Every_lost_change_is_recorded_although_only_a_few_are_described()
+    {
+        await using var rig = await StartAsync("rename('a', 'b'); [open(f'c{n}', O_CREAT) for n in range(7)]");
+
+        var effect = await CutAsync(rig, Lost);
+
+        var creations = Enumerable.Range(0, 7).Select(n => new LostChange(FileChange.Creation, $"c{n}"));
+        var lost = creations.Prepend(new(FileChange.Rename, "a", "b")).Select(change => change with { Node = "n1" });
+        Assert.That(effect.LostChanges, Is.EqualTo(lost));
+        Assert.That(effect.Losses, Has.Length.EqualTo(5));
     }
 
     [TestCase("fsync(f)", "a=100o+16000_")]

@@ -39,7 +39,7 @@ internal static class GrowOnlyKeyChecks
         var atLeast = verdict.Parts.Any(part => part.Validity == Validity.Unknown) ? "at least " : "";
         var onKeys = keys.Count == 1 ? "" : $", on {losses.Length:N0} of {keys.Count:N0} keys";
         var totals = $"lost {atLeast}{losses.Sum():N0} of {acknowledged:N0} acknowledged element{(acknowledged == 1 ? "" : "s")}{onKeys}";
-        return verdict with { Summary = $"{totals}; first violation: {verdict.Summary}" };
+        return verdict with { Summary = totals + SummaryParts.BeforeExample + verdict.Summary };
     }
 
     private static (Verdict? Verdict, int Lost) Judge(

@@ -67,7 +67,7 @@ public static class Coverage
             const string add = "add it to --nemesis";
             var why = !WorldCatalog.Has(Plan.World, kind) ? $"use --world {WorldCatalog.With(kind)[0]}, as root"
                 : WhyUnsupported is null ? "--nemesis did not name it, or the machine or the system lacked it"
-                : WhyUnsupported(kind) is not ({ } lack and not WorldCatalog.NoSuchFamily) ? add
+                : WhyUnsupported(kind) is not { } lack || lack == WorldCatalog.NoSuchFamily ? add
                 : kind is FaultKind.Transfer or FaultKind.Snapshot ? $"add '{kind.Word()}' under 'operator' in the target file"
                 : WorldCatalog.WithoutAdviceToOmit(lack);
 
