@@ -1,8 +1,9 @@
+using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 
 namespace RaftTorture.Raft.Tests;
 
-/// <summary>The table in <c>tests/README.md</c> lists the tests of each Raft scenario: it must stay complete.</summary>
+/// <summary>The table in <c>scenarios.md</c> lists the tests of each Raft scenario: it must stay complete.</summary>
 public sealed partial class ScenarioTableTests
 {
     private const int Scenarios = 37;
@@ -34,15 +35,9 @@ public sealed partial class ScenarioTableTests
             ?.GetCustomAttributes(inherit: false).Any(attribute => attribute is TestAttribute or TestCaseAttribute) ?? false;
     }
 
-    private static MatchCollection Rows() => Row().Matches(File.ReadAllText(Path.Combine(TestsFolder(), "README.md")));
+    private static MatchCollection Rows() => Row().Matches(File.ReadAllText(PathOf("scenarios.md")));
 
-    private static string TestsFolder()
-    {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (folder is not null && !File.Exists(Path.Combine(folder.FullName, "RaftTorture.sln")))
-            folder = folder.Parent;
-        return Path.Combine(folder?.FullName ?? throw new DirectoryNotFoundException("no RaftTorture.sln above the tests"), "tests");
-    }
+    private static string PathOf(string file, [CallerFilePath] string here = "") => Path.Combine(Path.GetDirectoryName(here)!, file);
 
     [GeneratedRegex(@"^\| (?<number>\d+) \| [^|]+ \| (?<tests>.+) \|\r?$", RegexOptions.Multiline)]
     private static partial Regex Row();

@@ -40,7 +40,7 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
         new NetnsAbility().Probe().Ability is { Works: false } missing ? $"{missing.Words}: {missing.Remedy}" : null;
 
     /// <summary>The campaign that tests all that the system's description has.</summary>
-    /// <param name="name">Of the system, as the answer is to have it.</param>
+    /// <param name="name">The name of the system in the report.</param>
     /// <exception cref="PlanException">The budget is out of range, or the description expects a gap that does not exist.</exception>
     public CampaignPlan CreateCampaign(string name, double minutes)
     {

@@ -14,6 +14,10 @@ namespace RaftTorture.Engine.Tests.Schemas;
 [NonParallelizable] // One test may rewrite the page that the other reads.
 public sealed partial class ReferenceTablesTests(string kind, string page)
 {
+    /// <summary>The records of <c>results.json</c> that only programs read.</summary>
+    private static readonly string[] NestedResults =
+        ["nodeFailure", "violation", "operation", "interval", "linearization", "incident", "cause", "situation", "phase", "fact", "system"];
+
     private readonly SchemaFile _schema = new(kind);
     private readonly string _path = Path.Combine(SchemaFile.Repository, "docs", page);
 
@@ -28,11 +32,12 @@ public sealed partial class ReferenceTablesTests(string kind, string page)
     }
 
     [Test]
-    public void Every_mapping_has_a_table()
+    public void Every_mapping_has_a_table_unless_the_page_leaves_it_to_the_schema()
     {
         var shown = MarkedTable().Matches(Page()).Select(match => RecordOf(match).GetPath());
+        var nested = kind == "results" ? NestedResults.Select(name => _schema.At($"#/definitions/{name}").GetPath()) : [];
 
-        Assert.That(shown, Is.EquivalentTo(_schema.Records.Select(record => record.GetPath())));
+        Assert.That(shown.Concat(nested), Is.EquivalentTo(_schema.Records.Select(record => record.GetPath())));
     }
 
     private string Page() => File.ReadAllText(_path).ReplaceLineEndings("\n");
@@ -53,7 +58,7 @@ public sealed partial class ReferenceTablesTests(string kind, string page)
     }
 
     private string Values(JsonNode schema) =>
-        schema["$ref"] is not null && _schema.Resolve(schema)["title"] is { } title ? $"{title}"
+        _schema.Resolve(schema)["title"] is { } title ? $"{title}"
         : schema["anyOf"] is JsonArray cases ? string.Join(" or ", cases.Select(one => Values(one!)))
         : schema["const"] is { } constant ? $"`{constant}`"
         : schema["enum"] is JsonArray choices ? string.Join(", ", choices.Select(choice => $"`{choice}`"))

@@ -47,7 +47,7 @@ public sealed class TraceFormatTests
     [Test]
     public void The_manual_shows_an_exact_example_of_every_kind_of_line()
     {
-        var guide = File.ReadAllLines(Path.Combine(Repository(), "docs", "histories", "trace-format.md"));
+        var guide = File.ReadAllLines(Path.Combine(Repository(), "docs", "histories", "trace-events.ndjson"));
 
         var missing = TraceExamples.Lines().GroupBy(NameIn).Where(kind => !kind.Intersect(guide).Any()).Select(kind => kind.First());
 
