@@ -123,7 +123,7 @@ internal sealed partial class NodeLog : IDisposable
                     ? [reason, "...", _tail.Last()]
                     : [.. _tail.TakeLast(2)];
                 return lines is [] ? "its log is empty"
-                    : $"{LoggedError.QuoteTail(lines.Select(LogPatterns.Shorten))}; see {_path}";
+                    : $"{LoggedError.QuoteTail(lines.Select(LoggedError.Readable).Select(LogPatterns.Shorten))}; see {_path}";
             }
         }
     }
