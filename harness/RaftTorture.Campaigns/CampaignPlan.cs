@@ -156,7 +156,8 @@ public sealed record CampaignPlan
     /// Returns the plan with the tests that earlier validations have tried, which then run last. It is unchanged if it names its first
     /// seed.
     /// </summary>
-    internal CampaignPlan ContinueAfter(IReadOnlyList<string>? tried, IReadOnlyDictionary<string, IReadOnlyDictionary<string, int>>? ages) =>
+    internal CampaignPlan ContinueAfter(
+        IReadOnlyList<string>? tried, IReadOnlyDictionary<string, IReadOnlyDictionary<string, int>>? ages) =>
         _firstSeed is null ? this with { Defaults = (Defaults ?? new()) with { Tried = tried, ClassAges = ages } } : this;
 
     public bool IsControl(string system) => Controls.Contains(system);

@@ -32,7 +32,8 @@ public sealed record ClassCoverage(int Covered, int NotTriggered, int All)
     }
 
     public override string ToString() => $"{Covered:N0} of {English.Count(All, "fault class", "fault classes")} covered"
-        + (Earlier > 0 ? $", {Earlier:N0} more by earlier validations" : "") + (NotTriggered > 0 ? $", {NotTriggered:N0} not triggered" : "");
+        + (Earlier > 0 ? $", {Earlier:N0} more by earlier validations" : "")
+        + (NotTriggered > 0 ? $", {NotTriggered:N0} not triggered" : "");
 }
 
 /// <summary>Joins the fault classes of a validation with those that its trend remembers.</summary>

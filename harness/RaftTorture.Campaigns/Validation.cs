@@ -30,7 +30,9 @@ public static class Validation
     /// <summary>A GitHub matrix has at most this many jobs.</summary>
     public const int MaxShards = 256;
 
-    /// <summary>The share of the budget for the replays, and for the crash points. With one job, the search gets at least as much.</summary>
+    /// <summary>
+    /// The share of the budget for the replays, and for the crash points. With one job, the search gets at least as much.
+    /// </summary>
     internal const double ListShare = 0.35;
 
     /// <summary>The share of the replays' time in which a finding may be replayed more than once. The rules need the rest.</summary>

@@ -98,7 +98,8 @@ public sealed class ValidationSchedule : ICaseSchedule
     private double SecondsLeft => BudgetSeconds - Elapsed.TotalSeconds;
 
     /// <summary>The rest of the budget, without what is reserved for its end, and for a search that has to wait for its turn.</summary>
-    private int SpareSeconds => (int)SecondsLeft - _reservedSeconds - (IsSearchWaiting ? Validation.TimeLimitSeconds(_plan, Method.Fuzz) : 0);
+    private int SpareSeconds =>
+        (int)SecondsLeft - _reservedSeconds - (IsSearchWaiting ? Validation.TimeLimitSeconds(_plan, Method.Fuzz) : 0);
 
     private bool IsSearchWaiting => ExtraSlots == 0 && Next(Method.Fuzz) is not null;
 
@@ -128,7 +129,9 @@ public sealed class ValidationSchedule : ICaseSchedule
     public bool MustEnd(CampaignCase each) => SecondsLeft < -OvertimeSeconds || (each.Known is null && Verdict.HasStopped)
         || (each is { Method: Method.Rules, Known: null } && _reservedSeconds > 0 && SecondsLeft < _reservedSeconds);
 
-    /// <summary>Returns what the running sweeps must know now. A search lasts hours, so it cannot be told everything at its start.</summary>
+    /// <summary>
+    /// Returns what the running sweeps must know now. A search lasts hours, so it cannot be told everything at its start.
+    /// </summary>
     public SweepOrders OrdersFor(IReadOnlyCollection<CampaignCase> running)
     {
         // An expected finding that is fixed must not absorb a new one, so its replay must end before failures are compared with it.
@@ -167,7 +170,11 @@ public sealed class ValidationSchedule : ICaseSchedule
             return null;
         if (hasNoResult && result.Validity == Validity.Unknown && MustEnd(each) && !Verdict.HasStopped)
             result = result with { Sentence = "the time was up; increase --budget" };
-        details = details with { IsInterrupted = isRetried || (details.IsInterrupted && !MustEnd(each)), SpentSeconds = Elapsed.TotalSeconds };
+        details = details with
+        {
+            IsInterrupted = isRetried || (details.IsInterrupted && !MustEnd(each)),
+            SpentSeconds = Elapsed.TotalSeconds,
+        };
         _results.Add((result with { Details = details }).After(_results, keepsItems: IsSweep(each)));
         _summary = Summarize();
         var limits = _repeats.Select(SecondsOfRepeat).DefaultIfEmpty(Verdict.LacksRun ? RunSeconds + _runOverheadSeconds : 0);
@@ -235,7 +242,9 @@ public sealed class ValidationSchedule : ICaseSchedule
             : _open.Find(each => each.Method == Method.Operations);
     }
 
-    /// <summary>The first case of the rules starts however late it is. Undecided rules are retried after the first real-time test.</summary>
+    /// <summary>
+    /// The first case of the rules starts however late it is. Undecided rules are retried after the first real-time test.
+    /// </summary>
     private CampaignCase? NextRules(bool isRunDue) =>
         CountOf(Method.Rules) == 0
         || (CountOf(Method.Rules) <= MaxRetriesOfRules && !isRunDue && SpareSeconds > OverheadSeconds && OpenRules() is [_, ..])
@@ -253,7 +262,8 @@ public sealed class ValidationSchedule : ICaseSchedule
         if (!hasRun && Next(Method.Run) is { } first)
             return first;
         if (Verdict.LacksRun)
-            return !isRunning && SpareSeconds + needed >= _runOverheadSeconds + Math.Min(RunSeconds, OverheadSeconds) ? Next(Method.Run) : null;
+            return !isRunning && SpareSeconds + needed >= _runOverheadSeconds + Math.Min(RunSeconds, OverheadSeconds)
+                ? Next(Method.Run) : null;
         if (SpareSeconds < 2 * needed)
             return null;
         if (Next(Method.Points) is { } points)
@@ -275,7 +285,8 @@ public sealed class ValidationSchedule : ICaseSchedule
     private CampaignCase? Fit(CampaignCase each)
     {
         if (each.Known is { } known)
-            return Coverage.Skipped.Any(e => e.Method == each.Method) ? null : IsSweep(each) ? FitReplays(each) : FitReplayOfRun(each, known);
+            return Coverage.Skipped.Any(e => e.Method == each.Method) ? null
+                : IsSweep(each) ? FitReplays(each) : FitReplayOfRun(each, known);
         var seconds = Validation.TimeLimitSeconds(_plan, each.Method!.Value);
         each = each with { TimeLimitSeconds = seconds, Part = SoFar.Part };
         return each.Method switch
@@ -331,7 +342,8 @@ public sealed class ValidationSchedule : ICaseSchedule
         if (each.Replays.Count > 0)
             return each; // This is a retry, so the case already has its replays.
         var own = SoFar.Replayed.Where(known => known.Method is Method.Rules or Method.Fuzz).ToList();
-        KnownFinding[] open = [.. own.Where(known => known.Method == each.Method && !SoFar.IsDecided(known) && _replayed.Add(known.Signature))];
+        KnownFinding[] open =
+            [.. own.Where(known => known.Method == each.Method && !SoFar.IsDecided(known) && _replayed.Add(known.Signature))];
         var isShared = own.Exists(known => !_replayed.Contains(known.Signature));
         var seconds = (int)((_plan.IsRetest ? 1 : Validation.ListShare) * BudgetSeconds - Elapsed.TotalSeconds) / (isShared ? 2 : 1);
         return open is [] || (seconds <= 0 && !Verdict.HasStopped) ? null

@@ -28,10 +28,11 @@ internal sealed class ValidationVerdict(CampaignPlan plan, Shard shard, Validati
     public BaselineVerdict? Baseline { get; } = plan.Baseline is { } baseline ? new(baseline, ledger) : null;
 
     /// <summary>
-    /// Whether a test has failed with an id that the target file does not list. The verdict is invalid then, but with a baseline only if the
-    /// failure is a regression.
+    /// Whether a test has failed with an id that the target file does not list. The verdict is invalid then, but with a baseline only if
+    /// the failure is a regression.
     /// </summary>
-    public bool HasUnexpected => _hasUnexpected ??= Unexpected.Any(failure => Baseline?.Of(failure).Status is null or BaselineStatus.Regression);
+    public bool HasUnexpected =>
+        _hasUnexpected ??= Unexpected.Any(failure => Baseline?.Of(failure).Status is null or BaselineStatus.Regression);
 
     private IEnumerable<TrialOutcome.Failed> Unexpected => ledger.Failures.Where(failure => WhyExpected(failure.Id) is null);
 

@@ -37,7 +37,9 @@ public sealed class GitHubActionTests
     [Test]
     public void A_system_is_validated_with_its_trend_and_further_flags()
     {
-        Run(Release, "step download", "mkdir kept", "SYSTEM='my raft.yaml' BUDGET=5 TREND=kept BASELINE=1.3 ARGUMENTS='--rate 50' step run");
+        Run(
+            Release, "step download", "mkdir kept",
+            "SYSTEM='my raft.yaml' BUDGET=5 TREND=kept BASELINE=1.3 ARGUMENTS='--rate 50' step run");
 
         Assert.That(
             File.ReadAllText(Path.Combine(_runner.FullName, "store/arguments")),

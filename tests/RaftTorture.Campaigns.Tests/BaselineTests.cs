@@ -31,12 +31,14 @@ public class BaselineTests : ValidationFixture
     {
         var outcome = await SearchFindsAsync(("lost", BaselineStatus.Open), ("lost", BaselineStatus.Regression));
 
-        Assert.That((outcome.Validity, outcome.Findings.Single().Baseline!.Status), Is.EqualTo((Validity.Invalid, BaselineStatus.Regression)));
+        Assert.That(
+            (outcome.Validity, outcome.Findings.Single().Baseline!.Status), Is.EqualTo((Validity.Invalid, BaselineStatus.Regression)));
     }
 
     [TestCase(BaselineStatus.NotReproduced, Validity.Valid)]
     [TestCase(BaselineStatus.Undecided, Validity.Unknown)]
-    public async Task Only_a_failure_that_does_not_reproduce_is_excused_by_an_open_bug_of_its_kind(BaselineStatus status, Validity validity) =>
+    public async Task Only_a_failure_that_does_not_reproduce_is_excused_by_an_open_bug_of_its_kind(
+        BaselineStatus status, Validity validity) =>
         Assert.That((await SearchFindsAsync(("lost", BaselineStatus.Open), ("lost-again", status))).Validity, Is.EqualTo(validity));
 
     [TestCase("1.3", "abc", Validity.Valid)]
@@ -57,7 +59,10 @@ public class BaselineTests : ValidationFixture
     {
         var open = new TrialOutcome.Failed("lost", Harm.WrongData) { Baseline = BaselineResult.Open(Kind) };
         LedgerEntry[] ledger =
-            [new(Hit.Name, new TrialOutcome.Passed()), new(isBlocked ? "walk/three" : Hit.Name, open), new("walk/three", new TrialOutcome.NotTriggered(""))];
+        [
+            new(Hit.Name, new TrialOutcome.Passed()), new(isBlocked ? "walk/three" : Hit.Name, open),
+            new("walk/three", new TrialOutcome.NotTriggered("")),
+        ];
 
         var outcome = await PlayAsync(each => each.Method == Method.Fuzz ? Found(each, Seen("lost")) with
         {
@@ -97,7 +102,8 @@ public class BaselineTests : ValidationFixture
     [TestCase("u", "F", BaselineStatus.Undecided, 5)]
     [TestCase("p-", "F", BaselineStatus.Undecided, 3)]
     [TestCase("-", "F", BaselineStatus.Undecided, 1)]
-    public async Task A_real_time_failure_is_replayed_on_both_builds_in_turn(string baseline, string here, BaselineStatus status, int replays)
+    public async Task A_real_time_failure_is_replayed_on_both_builds_in_turn(
+        string baseline, string here, BaselineStatus status, int replays)
     {
         var (run, runs) = (CampaignCase.Of(Campaign).First(each => each.Method == Method.Run), new int[2]);
 

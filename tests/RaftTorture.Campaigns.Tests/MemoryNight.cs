@@ -9,15 +9,16 @@ using RaftTorture.Running.Files;
 namespace RaftTorture.Campaigns.Tests;
 
 /// <summary>
-/// Runs the cases of a validation side by side on a fake clock. The schedule, the admission and the order of the episodes are the real ones.
-/// The system is correct, and each of its activities has the same steps.
+/// Runs the cases of a validation side by side on a fake clock. The schedule, the admission and the order of the episodes are the real
+/// ones. The system is correct, and each of its activities has the same steps.
 /// </summary>
 internal sealed class MemoryNight(CampaignPlan plan, int cores = 2, Shard? shard = null)
 {
     private static readonly SeenStep[] Steps =
     [
         new(new(StepKind.Message, 1), 40), new(new(StepKind.Message, 2), 40) { IsIncoming = true },
-        .. "abc".Select((file, n) => new SeenStep(new(StepKind.Disk, n + 1), Call: new("fsync", DiskCallKind.Flush, $"{file}", true, true))),
+        .. "abc".Select((file, n) =>
+            new SeenStep(new(StepKind.Disk, n + 1), Call: new("fsync", DiskCallKind.Flush, $"{file}", true, true))),
         new(StepId.End),
     ];
 
@@ -70,7 +71,8 @@ internal sealed class MemoryNight(CampaignPlan plan, int cores = 2, Shard? shard
 
         SweepOrders StartCases()
         {
-            while (_now < interruptedAt && running.Count < pool.Limit + pool.ExtraSlots && schedule.TakeNext(running.Keys, pool.Limit) is { } next)
+            while (_now < interruptedAt && running.Count < pool.Limit + pool.ExtraSlots
+                && schedule.TakeNext(running.Keys, pool.Limit) is { } next)
                 running.Add(next, _now);
             return schedule.OrdersFor(running.Keys);
         }
@@ -109,7 +111,8 @@ internal sealed class MemoryNight(CampaignPlan plan, int cores = 2, Shard? shard
         {
             Steps = [.. Steps],
             Hits = episode.Faults,
-            PossibleFaults = episode.Activity.TestsScale ? [] : [.. FuzzFault.All.Where(e => e.Command is null && e.Suits(episode.Activity))],
+            PossibleFaults = episode.Activity.TestsScale ? []
+                : [.. FuzzFault.All.Where(e => e.Command is null && e.Suits(episode.Activity))],
         };
     }
 
@@ -125,7 +128,8 @@ internal sealed class MemoryNight(CampaignPlan plan, int cores = 2, Shard? shard
         },
     };
 
-    private static TestedItem ItemOf(ActivityTally tally) => new(tally.Activity.Id, tally.Episodes > 0 ? Validity.Valid : Validity.Unknown, "")
+    private static TestedItem ItemOf(ActivityTally tally) => new(
+        tally.Activity.Id, tally.Episodes > 0 ? Validity.Valid : Validity.Unknown, "")
     {
         LackedTime = tally.Episodes == 0 || tally.Classes.Any(each => !each.IsCovered),
         Classes = tally.ClassStates,

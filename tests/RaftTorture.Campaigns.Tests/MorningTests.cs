@@ -42,7 +42,8 @@ public class MorningTests : ValidationFixture
         Assert.That(news.Since(news.Outcome.Findings.Single(each => each.Id == "first-read")), Is.Null, "its rule never passed");
         Assert.That(
             news.Since(news.Outcome.Findings.Single(each => each.Id == "one-vote"))?.Command,
-            Does.StartWith("git bisect start ddd bbb && ").And.Contain("sudo env \"PATH=$PATH\" raft-torture retest my.yaml one-vote --trend=t"));
+            Does.StartWith("git bisect start ddd bbb && ")
+                .And.Contain("sudo env \"PATH=$PATH\" raft-torture retest my.yaml one-vote --trend=t"));
     }
 
     [Test]
@@ -96,20 +97,26 @@ public class MorningTests : ValidationFixture
         Assert.That(
             cells.Select(cell => $"{cell.Key} {cell.Value.State}"),
             Is.EquivalentTo(["crash Passed", "stall Earlier", "compaction Untested", "message-loss Failed", "any Failed"]));
-        Assert.That(cells.Values.Select(cell => $"id=\"{cell.Link[1..]}\""), Has.All.Matches<string>(FileOf(outcome, "report.html").Contains));
+        Assert.That(
+            cells.Values.Select(cell => $"id=\"{cell.Link[1..]}\""), Has.All.Matches<string>(FileOf(outcome, "report.html").Contains));
     }
 
     [TestCase(TriggerClass.PowerCut, true, "sudo env \"PATH=$PATH\" ")]
     [TestCase(TriggerClass.Restart, true, "")]
     [TestCase(TriggerClass.PowerCut, false, "")]
     [Platform(Exclude = "Win", Reason = "the paths are those of Unix")]
-    public void A_printed_command_has_no_path_of_this_machine_and_uses_sudo_only_for_a_power_cut(TriggerClass trigger, bool isRoot, string sudo)
+    public void A_printed_command_has_no_path_of_this_machine_and_uses_sudo_only_for_a_power_cut(
+        TriggerClass trigger, bool isRoot, string sudo)
     {
-        var seen = Explained("wrong-data", trigger) with { Repeat = "/tmp/tool/raft-torture fuzz --system /w/r/my.yaml@/w/r/old --node-arg=/a/w/r/b" };
+        var seen = Explained("wrong-data", trigger) with
+        {
+            Repeat = "/tmp/tool/raft-torture fuzz --system /w/r/my.yaml@/w/r/old --node-arg=/a/w/r/b",
+        };
 
         var details = PortableCommands.Add(new() { Occurrences = [seen] }, Method.Fuzz, "/tmp/tool/raft-torture", "/w/r", isRoot);
 
-        Assert.That(details.Occurrences[0].PortableRepeat, Is.EqualTo($"{sudo}raft-torture fuzz --system ./my.yaml@./old --node-arg=/a/w/r/b"));
+        Assert.That(
+            details.Occurrences[0].PortableRepeat, Is.EqualTo($"{sudo}raft-torture fuzz --system ./my.yaml@./old --node-arg=/a/w/r/b"));
     }
 
     /// <summary>Runs the next validation of the trend, in which the rules and the replays fail with these occurrences.</summary>
@@ -117,8 +124,11 @@ public class MorningTests : ValidationFixture
     {
         Campaign = TrendFile.Continue(Trend, PlanOf(10) with { Commit = commit });
         var outcome = await PlayAsync(
-            each => each is { Method: Method.Rules, Known: null } && failures is not [] ? Found(each, failures) : null, $"night-{++_nights}");
+            each => each is { Method: Method.Rules, Known: null } && failures is not [] ? Found(each, failures) : null,
+            $"night-{++_nights}");
         var point = TrendPoint.Of(outcome, DateTimeOffset.UnixEpoch.AddDays(_nights));
-        return new(outcome, TrendFile.Add(Trend, point with { Systems = [point.Systems[0] with { Seconds = _nights }] }, Assert.Fail), ["--trend=t"]);
+        return new(
+            outcome, TrendFile.Add(Trend, point with { Systems = [point.Systems[0] with { Seconds = _nights }] }, Assert.Fail),
+            ["--trend=t"]);
     }
 }

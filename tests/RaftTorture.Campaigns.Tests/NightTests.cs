@@ -45,7 +45,8 @@ public class NightTests : ValidationFixture
 
         night.Run();
 
-        var (replays, rules) = (night.Ended.Single(each => each.Case.Known is not null), night.Ended.First(e => e.Case.Method == Method.Rules));
+        var (replays, rules) =
+            (night.Ended.Single(each => each.Case.Known is not null), night.Ended.First(e => e.Case.Method == Method.Rules));
         Assert.That((night.Search.Start, replays.Start, replays.End, rules.Start), Is.EqualTo((10, 10, 210, 210)));
     }
 
@@ -54,7 +55,8 @@ public class NightTests : ValidationFixture
     public void The_search_compares_failures_with_an_expected_finding_only_after_its_replay_has_not_shown_a_fix(int passes, bool compares)
     {
         const string id = "wrong-data-after-restart", other = "wrong-data-after-snapshot";
-        var schedule = new ValidationSchedule(WithKnown(Expecting(id, other), id), Shard.Whole, [new(0, Validity.Valid)], () => TimeSpan.Zero)
+        var schedule = new ValidationSchedule(
+            WithKnown(Expecting(id, other), id), Shard.Whole, [new(0, Validity.Valid)], () => TimeSpan.Zero)
         {
             ExtraSlots = 1,
         };
@@ -112,7 +114,8 @@ public class NightTests : ValidationFixture
         var files = RunDirectory.CreateNext(directory.In("runs"), "case-2");
         MethodRun.Prepare(files, new Plan { Seed = 1 }, new(search, Jobs: null));
         var progress = new MethodReport(Found(search, Seen("lost")) with { Seconds = 590 }) { Progress = "1 failed" };
-        File.WriteAllText(Path.Combine(files.Path, "method-result.json"), System.Text.Json.JsonSerializer.Serialize(progress, RunJson.Line));
+        File.WriteAllText(
+            Path.Combine(files.Path, "method-result.json"), System.Text.Json.JsonSerializer.Serialize(progress, RunJson.Line));
 
         var line = directory.Journal().Results.Single();
         File.WriteAllText(directory.In("cases.jsonl"), System.Text.Json.JsonSerializer.Serialize(line, RunJson.Line) + "\n");
@@ -182,7 +185,8 @@ public class NightTests : ValidationFixture
         Assert.That(second.Select(Repeated), Is.All.LessThanOrEqualTo(2));
         Assert.That(RunShards(PlanOf(5) with { FirstSeed = 99 }).Nights.Select(Repeated), Is.All.GreaterThan(10));
 
-        int Repeated(MemoryNight night) => night.Episodes.Where(each => each.HasTargets).Take(20).Count(e => WasCovered(e, merged.Coverage));
+        int Repeated(MemoryNight night) =>
+            night.Episodes.Where(each => each.HasTargets).Take(20).Count(e => WasCovered(e, merged.Coverage));
     }
 
     [Test]
@@ -201,7 +205,8 @@ public class NightTests : ValidationFixture
     }
 
     [Test]
-    public void The_passes_of_one_shard_do_not_make_up_for_another_that_never_began_a_method([Values(Method.Rules, Method.Fuzz)] Method method)
+    public void The_passes_of_one_shard_do_not_make_up_for_another_that_never_began_a_method(
+        [Values(Method.Rules, Method.Fuzz)] Method method)
     {
         var (nights, merged) = RunShards(PlanOf(5));
         var lost = nights[1].Ended.Where(each => each.Case.Method == method).Select(each => each.Case.Number);

@@ -33,7 +33,8 @@ public sealed class ClusterAdmissionTests
     [TestCase(false, true, null, 4)]
     [TestCase(false, true, 5, 5)]
     public void The_search_makes_room_while_another_sweep_runs(bool isSearch, bool hasTwoSweeps, int? jobs, int clusters) => Assert.That(
-        new ClusterAdmission(TwoCores, new(0.05, 0.002)).LimitFor(isSearch, new() { HasTwoSweeps = hasTwoSweeps }, jobs), Is.EqualTo(clusters));
+        new ClusterAdmission(TwoCores, new(0.05, 0.002)).LimitFor(isSearch, new() { HasTwoSweeps = hasTwoSweeps }, jobs),
+        Is.EqualTo(clusters));
 
     [TestCase(1, false, false, false)]
     [TestCase(1, true, false, true)]

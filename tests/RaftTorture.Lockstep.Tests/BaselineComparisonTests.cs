@@ -11,9 +11,12 @@ internal sealed class BaselineComparisonTests
 {
     private static readonly EpisodeFailure Failure = new(
         [Episode.Parse("catch-up/behind: lost at message 1")],
-        TrialFailure.AllIn(Verdict.Compose("trial", [new("linearizable", Validity.Invalid, "a write is lost")]), episode: null)[0], "search-1");
+        TrialFailure.AllIn(Verdict.Compose("trial", [new("linearizable", Validity.Invalid, "a write is lost")]), episode: null)[0],
+        "search-1");
 
-    /// <remarks>Each build repeats its results: F fails in the same way, O fails in another way, p passes, and n is not triggered.</remarks>
+    /// <remarks>
+    /// Each build repeats its results: F fails in the same way, O fails in another way, p passes, and n is not triggered.
+    /// </remarks>
     [TestCase("F", "F", BaselineStatus.Open, 1)]
     [TestCase("ppF", "F", BaselineStatus.Open, 5)]
     [TestCase("p", "F", BaselineStatus.Regression, 8)]
@@ -22,7 +25,8 @@ internal sealed class BaselineComparisonTests
     [TestCase("p", "Fpppppppppppp", BaselineStatus.NotReproduced, 24)]
     [TestCase("n", "F", BaselineStatus.Undecided, 11)]
     [TestCase("O", "F", BaselineStatus.Undecided, 11)]
-    public void The_replays_on_both_builds_decide_whether_a_failure_is_a_regression(string baseline, string here, BaselineStatus status, int trials)
+    public void The_replays_on_both_builds_decide_whether_a_failure_is_a_regression(
+        string baseline, string here, BaselineStatus status, int trials)
     {
         var (comparison, runs) = (new BaselineComparison(Failure, "kind"), new int[2]);
 
@@ -46,7 +50,8 @@ internal sealed class BaselineComparisonTests
     [TestCase(false, BaselineStatus.Regression)]
     public void A_search_replays_its_failures_on_the_baseline_and_records_nothing_of_that_build(bool isOld, BaselineStatus status)
     {
-        var (broken, plan) = (Plain with { HangsAfterPowerCut = true }, new Plan { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"] });
+        var (broken, plan) =
+            (Plain with { HangsAfterPowerCut = true }, new Plan { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"] });
         var search = new FuzzSearch(plan, new EpisodeSearch(Activity.Select(["catch-up/behind"]), seed: 1), hasBaseline: true);
 
         for (var n = 0; n < 20 && search.Triage.All is not [{ Comparison.IsDone: true }] && search.Next(elapsedShare: 0) is { } next; n++)

@@ -36,7 +36,9 @@ internal static class CampaignResultWriter
         return ExitCode.Of(outcome.Validity);
     }
 
-    /// <summary>Repeats flags that name a store or a trend. A path below the working directory is relative, so that it fits a clone.</summary>
+    /// <summary>
+    /// Repeats flags that name a store or a trend. A path below the working directory is relative, so that it fits a clone.
+    /// </summary>
     public static string[] RetestFlags(ParseResult parsed, params Option[] options) =>
     [
         .. from option in options

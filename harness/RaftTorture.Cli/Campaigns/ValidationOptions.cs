@@ -68,7 +68,10 @@ internal sealed class ValidationOptions
         var (olderRun, older) = baseline is null ? default : Resolve(WithBaseline(system, baseline), flags, parsed, baseline: null);
         var (run, subject) = Resolve(system, flags, parsed, older);
         var plan = subject.CreateCampaign(system, minutes) with { RunFlags = [.. flags], Commit = SourceCommit.Of(system) };
-        return new(run, subject, plan with { Baseline = older is null ? null : new(baseline!, older.Fingerprint([])) }) { Baseline = olderRun };
+        return new(run, subject, plan with { Baseline = older is null ? null : new(baseline!, older.Fingerprint([])) })
+        {
+            Baseline = olderRun,
+        };
     }
 
     /// <returns>One of <see cref="ExitCode"/>.</returns>

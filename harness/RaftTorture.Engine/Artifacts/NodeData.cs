@@ -8,8 +8,8 @@ internal static class NodeData
     private const long MaxBytes = 50L << 20;
 
     /// <summary>
-    /// Deletes the directories if their total size is large. Some systems preallocate hundreds of megabytes, and a night of valid runs would
-    /// fill the disk.
+    /// Deletes the directories if their total size is large. Some systems preallocate hundreds of megabytes, and a night of valid runs
+    /// would fill the disk.
     /// </summary>
     /// <inheritdoc cref="Delete(string, Action{string})" path="/param"/>
     public static void DeleteIfLarge(RunDirectory directory, Action<string> warn) => Delete(directory.Path, MaxBytes, warn);
@@ -21,7 +21,8 @@ internal static class NodeData
         if (!Directory.Exists(path))
             return;
         Delete(path, keptBytes: 0, warn);
-        foreach (var folder in new DirectoryInfo(path).GetDirectories().Where(each => each is { LinkTarget: null, Name: not ("nodes" or "shared") }))
+        var folders = new DirectoryInfo(path).GetDirectories();
+        foreach (var folder in folders.Where(each => each is { LinkTarget: null, Name: not ("nodes" or "shared") }))
             Delete(folder.FullName, warn);
     }
 
@@ -38,7 +39,8 @@ internal static class NodeData
             if (files.Sum(file => file.Length) is var bytes && bytes <= keptBytes)
                 return;
             files.ForEach(file => file.Delete());
-            File.WriteAllText(Path.Combine(nodes.FullName, "deleted.txt"), $"{bytes >> 10:N0} KiB of node data were deleted to save space.\n");
+            File.WriteAllText(
+                Path.Combine(nodes.FullName, "deleted.txt"), $"{bytes >> 10:N0} KiB of node data were deleted to save space.\n");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

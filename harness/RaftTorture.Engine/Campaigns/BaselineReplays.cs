@@ -5,10 +5,14 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Campaigns;
 
-/// <summary>Compares the failures of a case with the baseline, by replaying their tests on both builds. The search compares its own.</summary>
+/// <summary>
+/// Compares the failures of a case with the baseline, by replaying their tests on both builds. The search compares its own.
+/// </summary>
 internal sealed class BaselineReplays(CampaignPlan plan)
 {
-    /// <summary>A real-time test takes a minute, so it is a regression once it has passed this often there, and failed twice here.</summary>
+    /// <summary>
+    /// A real-time test takes a minute, so it is a regression once it has passed this often there, and failed twice here.
+    /// </summary>
     private const int RealTimeReplays = 3, RealTimeFailures = 2;
 
     /// <summary>The kinds of failures that the baseline was seen to have.</summary>
@@ -39,7 +43,8 @@ internal sealed class BaselineReplays(CampaignPlan plan)
 
     private static string KindOf(CampaignCase each, Occurrence seen) =>
         OperationTest.WithoutPrefix(seen.Id) is var crash && LoggedError.IsSpecificId(crash) ? crash
-        : BaselineResult.KindOf(seen.Id, each.Method == Method.Rules ? seen.Where : each.Method == Method.Check ? "target check" : "real time");
+        : BaselineResult.KindOf(
+            seen.Id, each.Method == Method.Rules ? seen.Where : each.Method == Method.Check ? "target check" : "real time");
 
     private async Task<IEnumerable<(string, BaselineResult)>> CompareAsync(CampaignCase each, Comparison[] all, Player playAsync)
     {
@@ -108,7 +113,8 @@ internal sealed class BaselineReplays(CampaignPlan plan)
             if (isOnBaseline)
             {
                 (_baselineRuns, Passes) = (_baselineRuns + 1, Passes + replay.Passed);
-                _whyNoPass = replay.OtherFailures is [var other, ..] ? $"it fails there with {other}" : replay.WhyNotTriggered ?? _whyNoPass;
+                _whyNoPass = replay.OtherFailures is [var other, ..] ? $"it fails there with {other}"
+                    : replay.WhyNotTriggered ?? _whyNoPass;
             }
             else
             {
@@ -122,7 +128,8 @@ internal sealed class BaselineReplays(CampaignPlan plan)
 
         /// <summary>A failure that has reproduced here may be a regression, so other tests of the baseline cannot excuse it.</summary>
         public BaselineResult Conclude(string? whyStopped) =>
-            _runs > 0 && Failures < WantedFailures && (Failures == 0 || whyStopped is null) ? new(BaselineStatus.NotReproduced, Counts(), kind)
+            _runs > 0 && Failures < WantedFailures && (Failures == 0 || whyStopped is null)
+                ? new(BaselineStatus.NotReproduced, Counts(), kind)
             : _baselineRuns == 0 ? new(BaselineStatus.Undecided, $"it was not replayed on the baseline, because {whyStopped}", kind)
             : new(BaselineStatus.Undecided, $"{Counts()}, and then {whyStopped ?? _whyNoPass ?? "its replays came to no result"}", kind);
 

@@ -35,7 +35,10 @@ public static class CampaignOutput
     {
         // The path is hashed, because a trend file may be published.
         var id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Path.GetFullPath(directory))))[..16];
-        var point = TrendPoint.Of(outcome, DateTimeOffset.UtcNow) with { Interrupted = outcome is { IsComplete: true, MissingShards: [] } ? null : id };
+        var point = TrendPoint.Of(outcome, DateTimeOffset.UtcNow) with
+        {
+            Interrupted = outcome is { IsComplete: true, MissingShards: [] } ? null : id,
+        };
         var hasTested = outcome is ValidationSummary validation
             ? validation.Findings.Count > 0 || (validation.Coverage.FailedCheck is null && point.Systems.Count > 0)
             : outcome.IsComplete;

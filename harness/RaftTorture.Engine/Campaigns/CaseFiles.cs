@@ -5,7 +5,9 @@ using RaftTorture.Lockstep;
 
 namespace RaftTorture.Engine.Campaigns;
 
-/// <summary>Deletes the files of a validation's cases that explain nothing, so that a long night needs no more disk than a short one.</summary>
+/// <summary>
+/// Deletes the files of a validation's cases that explain nothing, so that a long night needs no more disk than a short one.
+/// </summary>
 /// <param name="warn">Receives a line if a file cannot be deleted.</param>
 internal sealed class CaseFiles(Action<string> warn)
 {
@@ -14,7 +16,9 @@ internal sealed class CaseFiles(Action<string> warn)
 
     private readonly Dictionary<(Validity, string? Signature), int> _runs = [];
 
-    /// <summary>Removes the node data of a case without a finding, and all files of a real-time test that adds nothing to earlier ones.</summary>
+    /// <summary>
+    /// Removes the node data of a case without a finding, and all files of a real-time test that adds nothing to earlier ones.
+    /// </summary>
     /// <param name="path">The directory of the case.</param>
     /// <returns>The result, without its directory if that is gone.</returns>
     public CaseResult Prune(CampaignCase each, CaseResult result, string path)

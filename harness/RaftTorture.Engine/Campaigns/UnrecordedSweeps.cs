@@ -28,7 +28,11 @@ internal static class UnrecordedSweeps
             var isSweep = each is { Method: Method.Rules or Method.Fuzz, Known: null };
             if (!isSweep && details.Occurrences.Count == 0)
                 continue;
-            result = result with { Directory = ".", Details = details with { IsInterrupted = true, SpentSeconds = start + result.Seconds } };
+            result = result with
+            {
+                Directory = ".",
+                Details = details with { IsInterrupted = true, SpentSeconds = start + result.Seconds },
+            };
             lines.Add(result.WithPaths(path => Relative(Path.Combine(files.Path, path))).After(lines, keepsItems: isSweep));
         }
 

@@ -17,7 +17,9 @@ internal sealed record ClusterAdmission(MachineCapacity Machine, ClusterCost Cos
     /// <summary>The limit for a sweep that has the lockstep clusters to itself.</summary>
     public int Alone => Math.Min(Total, Machine.LockstepClusters);
 
-    /// <summary>The limit for the rules or the replays of a validation. They get the larger part, because the verdict waits for them.</summary>
+    /// <summary>
+    /// The limit for the rules or the replays of a validation. They get the larger part, because the verdict waits for them.
+    /// </summary>
     public int RulesBesideSearch => Math.Min(((2 * Total) + 1) / 3, Machine.RuleClustersBesideSearch);
 
     /// <summary>The limit for the search of a validation while its rules or replays are running.</summary>

@@ -20,7 +20,8 @@ public static class SourceCommit
     /// <summary>Under sudo the repository belongs to another user, so Git must accept it, and must not rewrite its index as root.</summary>
     private static string? Git(string folder, params string[] arguments)
     {
-        var start = new ProcessStartInfo("git", ["--no-optional-locks", "-c", "safe.directory=*", "-c", "core.fsmonitor=false", .. arguments])
+        var start = new ProcessStartInfo(
+            "git", ["--no-optional-locks", "-c", "safe.directory=*", "-c", "core.fsmonitor=false", .. arguments])
         {
             WorkingDirectory = folder,
             RedirectStandardOutput = true,

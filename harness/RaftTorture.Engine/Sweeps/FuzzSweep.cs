@@ -19,7 +19,8 @@ internal sealed class FuzzSweep : Sweep
     public FuzzSweep(TestRun template) : base(template) => _search = new(() =>
     {
         var isCompose = (Template.System ?? SystemCatalog.Find(Plan))?.ComposeNodes is not null;
-        var episodes = new EpisodeSearch(Activity.Select(Replays is null ? Plan.Activities ?? [] : []), Plan.Seed, Case?.Tried, Case?.Memory)
+        var episodes = new EpisodeSearch(
+            Activity.Select(Replays is null ? Plan.Activities ?? [] : []), Plan.Seed, Case?.Tried, Case?.Memory)
         {
             HasFixedSize = Plan.Nodes.Length > Episode.NodeCount || isCompose,
             WhyNoBystander = Plan.Nodes.Length == Episode.NodeCount && isCompose ? "the Compose file has three nodes" : null,
@@ -126,7 +127,8 @@ internal sealed class FuzzSweep : Sweep
         {
             Id = Triage.IdOf(finding),
             FormerIds = [.. all.SelectMany(each => each.First.Observed.FormerIds).Distinct()],
-            Alongside = all.Select(each => each.Companions.Select(Triage.IdOf)).Aggregate(Enumerable.Intersect).ToList() is [_, ..] ids ? ids : null,
+            Alongside = all.Select(each => each.Companions.Select(Triage.IdOf)).Aggregate(Enumerable.Intersect)
+                .ToList() is [_, ..] ids ? ids : null,
             ReplayFlags = KnownFinding.FlagsOf(plan.Episodes!.Value, plan.SnapshotThreshold),
             ReplaySteps = StepSearch.Describe(reproducer, failure.Steps.TakeLast(reproducer.Length)),
             Rate = runs > 0 ? new(failures, runs) : null,

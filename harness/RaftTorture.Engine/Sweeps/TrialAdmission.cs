@@ -29,8 +29,9 @@ internal sealed class TrialAdmission(Func<int> capacity)
     public void Close() => _isClosed = true;
 
     /// <summary>
-    /// Runs a trial. If its nodes were too slow to start while other clusters were running, this lowers the limit and retries the trial when
-    /// there is room. Others run only once the system has started before. If the nodes never become ready, the machine is not to blame.
+    /// Runs a trial. If its nodes were too slow to start while other clusters were running, this lowers the limit and retries the trial
+    /// when there is room. Others run only once the system has started before. If the nodes never become ready, the machine is not to
+    /// blame.
     /// </summary>
     /// <param name="timedOutAtStart">Whether the nodes of an attempt were still starting when their time was up.</param>
     /// <param name="discard">Receives each attempt that does not count.</param>
@@ -72,7 +73,9 @@ internal sealed class TrialAdmission(Func<int> capacity)
         }
     }
 
-    /// <summary>Takes back the reductions that did not help, and one more after some starts on time: a burst must not slow a night.</summary>
+    /// <summary>
+    /// Takes back the reductions that did not help, and one more after some starts on time: a burst must not slow a night.
+    /// </summary>
     private void Adjust(int retries, bool hasTimedOut)
     {
         WasOverloaded |= retries > 0 && !hasTimedOut;

@@ -111,7 +111,8 @@ internal sealed class BaselineComparison(EpisodeFailure first, string kind)
     {
         if (!_reproduction.IsReproduced)
             return _lastChances >= FewRuns ? NotReproduced() : null;
-        var counts = $"its test failed in {_here.Failures} of {_here.Runs} replays on this build, and passed {_baseline.Passes} on the baseline";
+        var counts =
+            $"its test failed in {_here.Failures} of {_here.Runs} replays on this build, and passed {_baseline.Passes} on the baseline";
         if (ChanceOfEqualBuilds() < MaxChance)
             return new(BaselineStatus.Regression, counts, kind);
         if (hasRegression && _baseline.Runs >= FewRuns)

@@ -23,7 +23,8 @@ internal sealed class Triage
     public bool HasBaseline { get; init; }
 
     /// <summary>The comparison with the baseline that gets the next trial; null if none is waiting.</summary>
-    public BaselineComparison? NextComparison => _all.Select(each => each.Comparison).FirstOrDefault(e => e is { IsDone: false, IsRunning: false });
+    public BaselineComparison? NextComparison =>
+        _all.Select(each => each.Comparison).FirstOrDefault(e => e is { IsDone: false, IsRunning: false });
 
     /// <summary>One shrinker for each failure.</summary>
     public IReadOnlyList<FailureShrinker> All => _all;
@@ -51,7 +52,8 @@ internal sealed class Triage
 
     private IEnumerable<FailureShrinker> Unfinished => _all.Where(finding => !finding.IsDone);
 
-    private IEnumerable<FailureShrinker> Waiting => Unfinished.Where(each => each is { IsRunning: false, Comparison: null or { IsDone: true } });
+    private IEnumerable<FailureShrinker> Waiting =>
+        Unfinished.Where(each => each is { IsRunning: false, Comparison: null or { IsDone: true } });
 
     /// <summary>Adds findings to compare failures with. The other methods of a validation explain some while the search runs.</summary>
     /// <param name="knownIds">Findings whose trigger need not be found, because they are expected or were explained elsewhere.</param>

@@ -103,7 +103,8 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
 
     private Episode? ChooseActivity(EpisodeSlot slot)
     {
-        _turns = tallies.SelectMany(tally => tally.Classes.Where(each => !each.IsUntried).Select(each => (tally.Activity.Name, Class: each)))
+        _turns = tallies
+            .SelectMany(tally => tally.Classes.Where(each => !each.IsUntried).Select(each => (tally.Activity.Name, Class: each)))
             .AggregateBy(each => (each.Name, each.Class.Fault, each.Class.Step), 0, (sum, each) => sum + each.Class.RecentTurns)
             .ToDictionary();
         _triedPairs = [.. _turns.Keys.Select(key => (key.Fault, key.Step))];

@@ -124,7 +124,9 @@ internal sealed class FuzzSearch(
     private FailureShrinker? UrgentFailure() =>
         Triage.Next() is { } next && (!LimitsShrinking || Allows(next)) ? next : null;
 
-    /// <summary>The first regression of a kind is always shrunk at once. The bugs of the baseline get only the share of duplicates.</summary>
+    /// <summary>
+    /// The first regression of a kind is always shrunk at once. The bugs of the baseline get only the share of duplicates.
+    /// </summary>
     private bool Allows(FailureShrinker next) => Triage.DoubtAbout(next) is var doubt && ((next.IsRegression && doubt is null)
         || _budget.Allows(mayBeDuplicate: doubt is not null || hasBaseline, HasCostlyStarts));
 
@@ -321,7 +323,8 @@ internal sealed class FuzzSearch(
         foreach (var finding in findings)
         {
             finding.Companions.AddRange(findings.Except([finding]));
-            _entries.Add((EntryOf(finding.First.Episodes[^1], new TrialOutcome.Failed(finding.Symptom, finding.First.Observed.Harm)), finding));
+            var failed = new TrialOutcome.Failed(finding.Symptom, finding.First.Observed.Harm);
+            _entries.Add((EntryOf(finding.First.Episodes[^1], failed), finding));
         }
 
         return findings;

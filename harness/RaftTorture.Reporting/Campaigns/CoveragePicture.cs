@@ -67,7 +67,8 @@ internal sealed class CoveragePicture(ValidationNews news)
         return cells;
     }
 
-    private static Cell Failure(string test, Finding finding) => new(test, State.Failed, $"{test}: {EntryText.Title(finding)}", $"#{AnchorOf(finding)}");
+    private static Cell Failure(string test, Finding finding) =>
+        new(test, State.Failed, $"{test}: {EntryText.Title(finding)}", $"#{AnchorOf(finding)}");
 
     private static Html Render(Cell cell, string text = "") => Html.Of(
         $"""<a class="{$"{cell.State}".ToLowerInvariant()}" href="{cell.Link}" title="{cell.Title}" aria-label="{cell.Title}">{(
@@ -118,22 +119,25 @@ internal sealed class CoveragePicture(ValidationNews news)
             .Select(night => (night.Time, Known: night.Ages.Count, Covered: night.Ages.Count(age => age > 0))).ToList();
         if (nights.Count < 2)
             return Html.Empty;
+        const string legend = "The dashed line is the number of known classes.";
         var most = nights.Max(night => night.Known);
         var words = $"{nights[^1].Covered:N0} of {nights[^1].Known:N0} fault classes covered so far, up from {nights[0].Covered:N0}";
         return Html.Of(
             $"""
             <div class="curve"><svg viewBox="0 0 {CurveWidth} {CurveHeight}" role="img" aria-label="{words}">
             <polyline class="known" points="{Points(night => night.Known)}"/><polyline points="{Points(night => night.Covered)}"/>
-            {nights.Select((night, n) => Html.Of(
-                $"""<circle cx="{X(n)}" cy="{Y(night.Covered)}" r="3"><title>{night.Time}: {night.Covered} of {night.Known}</title></circle>"""))}
-            </svg><p class="hint">{words} over the last {nights.Count} validations. The dashed line is the number of known classes.</p></div>
+            {nights.Select((night, n) => Dot(X(n), Y(night.Covered), $"{night.Time}: {night.Covered} of {night.Known}"))}
+            </svg><p class="hint">{words} over the last {nights.Count} validations. {legend}</p></div>
             """);
+
+        static Html Dot(int x, int y, string title) => Html.Of($"""<circle cx="{x}" cy="{y}" r="3"><title>{title}</title></circle>""");
 
         int X(int night) => CurveMargin + ((CurveWidth - (2 * CurveMargin)) * night / (nights.Count - 1));
 
         int Y(int classes) => CurveHeight - CurveMargin - ((CurveHeight - (2 * CurveMargin)) * classes / most);
 
-        string Points(Func<(string Time, int Known, int Covered), int> value) => string.Join(' ', nights.Select((e, n) => $"{X(n)},{Y(value(e))}"));
+        string Points(Func<(string Time, int Known, int Covered), int> value) =>
+            string.Join(' ', nights.Select((e, n) => $"{X(n)},{Y(value(e))}"));
     }
 
     /// <param name="Link">Leads to its finding, or else to the reason for its state.</param>

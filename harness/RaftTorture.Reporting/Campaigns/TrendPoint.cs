@@ -62,7 +62,9 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, IReadOnlyDictionary<string, int>>? ClassAges { get; init; }
 
-    /// <summary>Identifies a validation that was interrupted, or merged without a shard; otherwise null. Its complete result replaces it.</summary>
+    /// <summary>
+    /// Identifies a validation that was interrupted, or merged without a shard; otherwise null. Its complete result replaces it.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Interrupted { get; init; }
 

@@ -33,7 +33,9 @@ public sealed class ValidationNews(ValidationSummary outcome, IReadOnlyList<Tren
         ? $"An open bug is one that the baseline {baseline.Version} has too. It can hide a regression in the same test."
         : null;
 
-    /// <summary>The status of an entry, such as <c>new</c> or <c>open bug</c>. It is new only if none of its ids was there before.</summary>
+    /// <summary>
+    /// The status of an entry, such as <c>new</c> or <c>open bug</c>. It is new only if none of its ids was there before.
+    /// </summary>
     internal string StatusOf(IReadOnlyList<Finding> entry) => (entry[0], entry.Select(LifeOf).Max(life => life?.Stage)) switch
     {
         ({ Expected: not null }, _) => "expected",
@@ -54,7 +56,8 @@ public sealed class ValidationNews(ValidationSummary outcome, IReadOnlyList<Tren
     internal string Command(string name, bool needsRoot, params string[] ids)
     {
         string[] words = [RepeatCommand.Installed, name, outcome.Plan.Systems[0], .. ids, .. outcome.Plan.RunFlags, .. retestFlags ?? []];
-        return RepeatCommand.WithRoot(string.Join(' ', words.Where(word => word != Validation.StopFlag).Select(RepeatCommand.Quoted)), needsRoot);
+        return RepeatCommand.WithRoot(
+            string.Join(' ', words.Where(word => word != Validation.StopFlag).Select(RepeatCommand.Quoted)), needsRoot);
     }
 
     /// <summary>Says on which commit the test of a finding last passed, and how to find the first commit on which it fails.</summary>
@@ -67,8 +70,8 @@ public sealed class ValidationNews(ValidationSummary outcome, IReadOnlyList<Tren
         if (bad is null || bad == good)
             return ($"{passed}, at {(bad is null ? $"commit {Short(good)}" : "this very commit, so the bug may be older")}.", null);
         var step = $"""eval "$BUILD" || exit 125; {RetestCommand(finding)}; s=$?; [ $s -le 1 ] && exit $s || exit 125""";
-        return ($"{passed}, at commit {Short(good)}. That validation may have missed the bug. To find the commit that introduced it, export "
-            + "BUILD with the command that builds your nodes, if any, and run:",
+        return ($"{passed}, at commit {Short(good)}. That validation may have missed the bug. "
+            + "To find the commit that introduced it, export BUILD with the command that builds your nodes, if any, and run:",
             $"git bisect start {Short(bad)} {Short(good)} && git bisect run sh -c {RepeatCommand.Quoted(step)}");
     }
 

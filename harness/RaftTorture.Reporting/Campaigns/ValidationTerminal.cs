@@ -21,7 +21,8 @@ public static class ValidationTerminal
         var (outcome, lives, next) = (news.Outcome, news.Lives, EntryText.NextStep(news));
         var (validity, entries) = (outcome.Validity, outcome.DetailedEntries);
         WriteSection(console, ValidationNews.Heading, [
-            .. news.Changes.Select(change => (change.Status, change.Text)), .. new[] { news.BaselineNote }.OfType<string>().Select(e => ("", e)),
+            .. news.Changes.Select(change => (change.Status, change.Text)),
+            .. new[] { news.BaselineNote }.OfType<string>().Select(e => ("", e)),
         ]);
         if (outcome.Coverage.CheckLines is not [])
             WriteHeading(console, "Target check");
@@ -29,7 +30,8 @@ public static class ValidationTerminal
             console.Profile.Out.Writer.WriteLine(VisibleText.Of(line));
         if (outcome.IsRetest)
             WriteRetests(console, outcome.Retests);
-        WriteSection(console, "Findings with a new id", entries.Where(_ => outcome.IsRetest).Select((e, n) => ($"{n + 1}.", EntryText.Title(e[0]))));
+        WriteSection(
+            console, "Findings with a new id", entries.Where(_ => outcome.IsRetest).Select((e, n) => ($"{n + 1}.", EntryText.Title(e[0]))));
         WriteNextStep(console, next);
         foreach (var (n, entry) in entries.Index())
             WriteEntry(console, n + 1, entry, news, directory);

@@ -96,11 +96,15 @@ public static class ValidationText
         Fold(GapsHeading, List(GapLines(outcome)));
         return text.ToString();
 
-        // Within HTML, GitHub links a mention or an issue number unless it is in a code element. Only titles quote a node.
-        void Fold(string heading, string content) => text.Append(content == "" ? "" : $"\n<details><summary>{(heading.AsSpan().ContainsAny('@', '#')
-            ? Html.Of($"<code>{heading}</code>") : Html.Of($"{heading}"))}</summary>\n{content}\n</details>\n");
+        void Fold(string heading, string content) => text.Append(content == "" ? ""
+            : $"\n<details><summary>{FoldTitle(heading)}</summary>\n{content}\n</details>\n");
 
-        static string List(IEnumerable<string> items) => string.Concat(items.Select((e, n) => $"{(n == 0 ? "\n" : "")}- {MarkdownText.Of(e)}\n"));
+        // Within HTML, GitHub links a mention or an issue number unless it is in a code element. Only titles quote a node.
+        static Html FoldTitle(string heading) =>
+            heading.AsSpan().ContainsAny('@', '#') ? Html.Of($"<code>{heading}</code>") : Html.Of($"{heading}");
+
+        static string List(IEnumerable<string> items) =>
+            string.Concat(items.Select((e, n) => $"{(n == 0 ? "\n" : "")}- {MarkdownText.Of(e)}\n"));
 
         string Details(IReadOnlyList<Finding> entry)
         {
@@ -136,7 +140,8 @@ public static class ValidationText
                 Details = EntryText.Details(finding),
                 File = $"{finding.Directory}/{finding.Example.Report.Replace(CampaignPage.FileName, "history.jsonl")}",
             }),
-            .. news.Changes.Where(change => change.Status == "fixed").Select(change => Create(name, change.Id!, Validity.Valid, $"{change}")),
+            .. news.Changes.Where(change => change.Status == "fixed")
+                .Select(change => Create(name, change.Id!, Validity.Valid, $"{change}")),
             .. outcome.Retests.Where(result => outcome.IsRetest && result.Status == RetestStatus.Fixed)
                 .Select(result => Create(name, result.Finding.Signature, Validity.Valid, result.Evidence)),
             .. (!outcome.IsComplete ? [Interruption] : outcome.IsRetest && outcome.Verdict.HasUnexpected ? [] : outcome.Reservations)

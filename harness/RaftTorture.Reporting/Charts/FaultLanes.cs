@@ -33,7 +33,9 @@ public static class FaultLanes
         return summary.Record.Leaders.IsEmpty ? Html.Empty : Lane("leader", reigns);
     }
 
-    /// <summary>The times in which several nodes claimed to lead. That is correct if their terms differ, and the label then says so.</summary>
+    /// <summary>
+    /// The times in which several nodes claimed to lead. That is correct if their terms differ, and the label then says so.
+    /// </summary>
     private static Html RivalsLane(RunSummary summary, TimeAxis time)
     {
         var (claims, parts) = (summary.Record.Claims, summary.Record.Verdict.Parts);

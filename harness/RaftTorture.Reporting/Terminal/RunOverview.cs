@@ -42,7 +42,8 @@ internal static class RunOverview
 
         // A cluster may refuse a command during a fault. That matters only to someone who wants to know why a run is not valid.
         return confirmed
-            + (refused == 0 || summary.Record.Verdict.Validity == Validity.Valid ? "" : $"; {English.Count(refused, "operator command")} had no effect")
+            + (refused == 0 || summary.Record.Verdict.Validity == Validity.Valid
+                ? "" : $"; {English.Count(refused, "operator command")} had no effect")
             + (unconfirmed == 0 ? "" : $"; {unconfirmed} of {receipts.Length} faults and heals were not confirmed");
     }
 

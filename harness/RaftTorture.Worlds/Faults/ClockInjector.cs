@@ -75,7 +75,8 @@ internal sealed class ClockInjector(
             return (process.IsAlive ? false : null, refusal);
         if (process.IsPaused)
             return (null, "it is paused and does not report its clock");
-        var effect = await OnceServingAsync(process, () => new ClockCheck(ProbeOf(node), baseline).CheckAsync(wrong, cancellation), cancellation);
+        var effect = await OnceServingAsync(
+            process, () => new ClockCheck(ProbeOf(node), baseline).CheckAsync(wrong, cancellation), cancellation);
         if (fault is Fault.DriftClock { IsMonotonicToo: true } drift)
             effect = Both(effect, await CheckMonotonicAsync(node, drift.Ppm, drift.Ppm, cancellation));
         var why = effect.Confirmed ? null : await control.WhyNoEffectAsync(node.Id, process, cancellation);
@@ -117,7 +118,8 @@ internal sealed class ClockInjector(
     }
 
     /// <summary>Checks a node's clock. A node that is starting cannot report it, so the check is repeated once the node is ready.</summary>
-    private static async Task<FaultEffect> OnceServingAsync(INodeProcess process, Func<Task<FaultEffect>> check, CancellationToken cancellation)
+    private static async Task<FaultEffect> OnceServingAsync(
+        INodeProcess process, Func<Task<FaultEffect>> check, CancellationToken cancellation)
     {
         var (wasStarting, watch) = (!process.HasServed, Stopwatch.StartNew());
         var effect = await check();

@@ -28,7 +28,8 @@ public sealed class FaultsVerdictTests
     }
 
     [Test]
-    public void A_heal_may_be_confirmed_only_when_it_is_repeated([Values(FaultKind.Partition, FaultKind.Pause, FaultKind.Clock)] FaultKind kind)
+    public void A_heal_may_be_confirmed_only_when_it_is_repeated(
+        [Values(FaultKind.Partition, FaultKind.Pause, FaultKind.Clock)] FaultKind kind)
     {
         var (fault, heal) = (Killed with { Kind = kind }, Started with { Kind = kind });
 
