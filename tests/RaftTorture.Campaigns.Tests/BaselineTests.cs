@@ -99,6 +99,8 @@ public class BaselineTests : ValidationFixture
     [TestCase("ppF", "F", BaselineStatus.Open, 5)]
     [TestCase("p", "F", BaselineStatus.Regression, 5)]
     [TestCase("p", "p", BaselineStatus.NotReproduced, 6)]
+    [TestCase("p", "Fpp", BaselineStatus.Undecided, 6)]
+    [TestCase("p", "u", BaselineStatus.Undecided, 6)]
     [TestCase("u", "F", BaselineStatus.Undecided, 5)]
     [TestCase("p-", "F", BaselineStatus.Undecided, 3)]
     [TestCase("-", "F", BaselineStatus.Undecided, 1)]

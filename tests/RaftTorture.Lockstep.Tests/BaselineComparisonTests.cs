@@ -23,6 +23,7 @@ internal sealed class BaselineComparisonTests
     [TestCase("p", "Fp", BaselineStatus.Regression, 17)]
     [TestCase("p", "p", BaselineStatus.NotReproduced, 6)]
     [TestCase("p", "Fpppppppppppp", BaselineStatus.NotReproduced, 24)]
+    [TestCase("p", "Fppp", BaselineStatus.Undecided, 24)]
     [TestCase("n", "F", BaselineStatus.Undecided, 11)]
     [TestCase("O", "F", BaselineStatus.Undecided, 11)]
     public void The_replays_on_both_builds_decide_whether_a_failure_is_a_regression(

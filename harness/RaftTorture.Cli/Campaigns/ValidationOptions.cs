@@ -87,6 +87,14 @@ internal sealed class ValidationOptions
         // A night must not find out only at its first failure that the baseline is missing.
         if (validation.Baseline is { World.HasContainers: false } older && older.System?.Installation(older.Plan) is { } installation)
             await installation.VerifyAsync(CancellationToken.None);
+        if (validation.Baseline is { World.HasContainers: true } tagged)
+        {
+            // A tag may name another image tomorrow, and that image may lack today's open bugs.
+            using var watch = await ImageWatch.OpenAsync(tagged.Plan, tagged.System, CancellationToken.None);
+            var fingerprint = string.Join(' ', [plan.Baseline!.Fingerprint, .. watch.ImageIds]);
+            plan = plan with { Baseline = plan.Baseline with { Fingerprint = fingerprint } };
+        }
+
         var saved = plan.IsRetest ? [] : ReproducerFiles.Read(ReproducerFiles.FolderOf(plan.Systems[0]), plan);
         using var images = run.World.HasContainers ? await ImageWatch.OpenAsync(run.Plan, run.System, CancellationToken.None) : null;
         return await Campaign.RunAsync(

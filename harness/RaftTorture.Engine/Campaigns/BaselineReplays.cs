@@ -118,7 +118,7 @@ internal sealed class BaselineReplays(CampaignPlan plan)
             }
             else
             {
-                (_runs, Failures) = (_runs + Math.Max(1, replay.Passed), Failures + (hasFailed ? 1 : 0));
+                (_runs, Failures) = (_runs + Math.Max(hasFailed ? 1 : 0, replay.Passed), Failures + (hasFailed ? 1 : 0));
             }
 
             Result = isOnBaseline && hasFailed ? BaselineResult.Open(kind)
@@ -128,8 +128,7 @@ internal sealed class BaselineReplays(CampaignPlan plan)
 
         /// <summary>A failure that has reproduced here may be a regression, so other tests of the baseline cannot excuse it.</summary>
         public BaselineResult Conclude(string? whyStopped) =>
-            _runs > 0 && Failures < WantedFailures && (Failures == 0 || whyStopped is null)
-                ? new(BaselineStatus.NotReproduced, Counts(), kind)
+            _runs > 0 && Failures == 0 ? new(BaselineStatus.NotReproduced, Counts(), kind)
             : _baselineRuns == 0 ? new(BaselineStatus.Undecided, $"it was not replayed on the baseline, because {whyStopped}", kind)
             : new(BaselineStatus.Undecided, $"{Counts()}, and then {whyStopped ?? _whyNoPass ?? "its replays came to no result"}", kind);
 

@@ -119,7 +119,10 @@ internal sealed class BaselineComparison(EpisodeFailure first, string kind)
             return new(BaselineStatus.Undecided, $"{counts}; a regression has the same symptom", kind);
         if (_baseline is { Passes: 0, Runs: >= MaxRuns / 2 })
             return new(BaselineStatus.Undecided, $"its test cannot pass on the baseline: {_whyNoPass}", kind);
-        return _here.Runs >= MaxRuns ? new(BaselineStatus.NotReproduced, counts, kind) : null;
+
+        // A test that keeps failing only here may be a regression, so other tests of the baseline must not excuse it.
+        return _here.Runs < MaxRuns ? null
+            : new(_here.Failures > 1 ? BaselineStatus.Undecided : BaselineStatus.NotReproduced, counts, kind);
     }
 
     /// <summary>The chance that all failures fall on this build if both builds fail equally often. This is Fisher's exact test.</summary>
