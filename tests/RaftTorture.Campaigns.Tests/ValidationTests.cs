@@ -106,15 +106,17 @@ public class ValidationTests : ValidationFixture
 
     [TestCase(5, 2)]
     [TestCase(120, 4)]
-    public async Task A_search_continues_after_every_harness_failure_that_follows_real_work(int seconds, int attempts)
+    public void A_search_continues_after_every_harness_failure_that_follows_real_work(int seconds, int attempts)
     {
-        var failures = 3;
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [new(0, Validity.Valid)], () => TimeSpan.Zero) { ExtraSlots = 1 };
 
-        await PlayAsync(each => each.Method == Method.Fuzz && failures-- > 0
-            ? new(each.Number, Validity.Unknown) { IsHarnessFailure = true, Sentence = "its process failed", Seconds = seconds }
-            : null);
+        while (Played.Count < 4 && schedule.TakeNext([], limit: 2) is { Method: Method.Fuzz } search)
+        {
+            Played.Add(search);
+            schedule.Add(search, new(search.Number, Validity.Unknown) { IsHarnessFailure = true, Seconds = seconds });
+        }
 
-        Assert.That(Played.Count(each => each.Method == Method.Fuzz), Is.EqualTo(attempts));
+        Assert.That(Played, Has.Count.EqualTo(attempts));
     }
 
     [Test]

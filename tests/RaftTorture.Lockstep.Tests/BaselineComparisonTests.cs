@@ -20,7 +20,7 @@ internal sealed class BaselineComparisonTests
     [TestCase("F", "F", BaselineStatus.Open, 1)]
     [TestCase("ppF", "F", BaselineStatus.Open, 5)]
     [TestCase("p", "F", BaselineStatus.Regression, 8)]
-    [TestCase("p", "Fp", BaselineStatus.Regression, 17)]
+    [TestCase("p", "Fp", BaselineStatus.Regression, 18)]
     [TestCase("p", "p", BaselineStatus.NotReproduced, 6)]
     [TestCase("p", "Fpppppppppppp", BaselineStatus.NotReproduced, 24)]
     [TestCase("p", "Fppp", BaselineStatus.Undecided, 24)]

@@ -95,16 +95,19 @@ public class ConsoleSummaryTests
         Assert.That(Written(run, width: 100, hasDetails: true).Split('\n'), Has.Length.GreaterThan(40));
     }
 
-    [Test]
-    public void Only_confirmed_faults_are_counted()
+    [TestCase(Validity.Valid, "")]
+    [TestCase(Validity.Unknown, " 1 operator command .*;")]
+    public void Only_confirmed_faults_are_counted(Validity validity, string commands)
     {
         var kill = new Receipt(FaultKind.Kill, "kill", "n1", IsHeal: false, Confirmed: true, "seen", 0, 1);
         Receipt[] receipts = [kill, kill, kill with { IsHeal = true }, kill with { Kind = FaultKind.Clock, Confirmed = false }];
         var refused = kill with { Kind = FaultKind.Transfer, Confirmed = false };
 
-        var written = Written(SyntheticRun.Of(operations: 50) with { Receipts = [.. receipts, refused] });
+        var verdict = Verdict.Compose("run", [new("a", validity, "seen")]);
 
-        Assert.That(written, Does.Match("faults +2 crashes; 1 operator command .*; 1 of 5 "));
+        var written = Written(SyntheticRun.Of(operations: 50) with { Receipts = [.. receipts, refused], Verdict = verdict });
+
+        Assert.That(written, Does.Match($"faults +2 crashes;{commands} 1 of 5 "));
     }
 
     [Test]
