@@ -30,7 +30,7 @@ internal sealed class ValidationProgress(Func<CampaignCase, (string Counts, IEnu
             ? $"{first}, {last}"
             : counts;
 
-        string Join(IEnumerable<string> parts) => string.Join("; ", parts.DefaultIfEmpty("finishing").Prepend(found).Except([""]));
+        string Join(IEnumerable<string> parts) => string.Join("; ", parts.DefaultIfEmpty("between tests").Prepend(found).Except([""]));
     }
 
     private static string NameOf(CampaignCase each) => each switch

@@ -82,6 +82,12 @@ public sealed class ValidationNews(ValidationSummary outcome, IReadOnlyList<Tren
         ? finding.Example.Where.Split(':', ' ')[0]
         : finding.Case.Operation ?? finding.Case.Method!.Value.Word();
 
+    /// <summary>Shortens the list of tests with which a reason may begin, because the cause and the advice come after it.</summary>
+    private static string Shorten(string reason) =>
+        reason.IndexOf(", because ", StringComparison.Ordinal) is > 0 and var at && reason.Length > MaxReasonLength
+            ? VisibleText.Of(reason[..at], MaxReasonLength / 2) + VisibleText.Of(reason[at..], MaxReasonLength / 2)
+            : VisibleText.Of(reason, MaxReasonLength);
+
     private static List<Change> WithinLimit(List<Change> all)
     {
         // Each status gets its first line before any gets a second.
@@ -117,7 +123,7 @@ public sealed class ValidationNews(ValidationSummary outcome, IReadOnlyList<Tren
         };
 
     private IEnumerable<Change> Reasons() => (outcome.IsComplete ? outcome.Validity == Validity.Unknown ? outcome.Reservations : []
-        : [ValidationText.Interruption]).Select(why => new Change("unknown", VisibleText.Of(why, MaxReasonLength)));
+        : [ValidationText.Interruption]).Select(why => new Change("unknown", Shorten(why)));
 }
 
 /// <summary>One line at the top of a validation's result.</summary>
