@@ -316,6 +316,12 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             return;
         }
 
+        if (system.RefusesClientsAfter is var (ms, error) && NowMs > ms)
+        {
+            cluster.Complete(request, new Completion.Fail(error));
+            return;
+        }
+
         if (request.IsWrite && TryForward(request, attempt: 1))
             return;
         if (system.ChecksDuplicatesBeforeAppend && operation.ClientId is { } sender)

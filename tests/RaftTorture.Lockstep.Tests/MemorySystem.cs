@@ -430,6 +430,9 @@ internal sealed record MemorySystem(string Name)
     /// <summary>The messages of a node are ignored once its token is this old. Without <see cref="RenewsToken"/> that is a bug.</summary>
     public int? TokenMs { get; init; }
 
+    /// <summary>The error with which a node refuses all requests of clients once its clock has reached this time.</summary>
+    public (int Ms, string Error)? RefusesClientsAfter { get; init; }
+
     /// <summary>A node renews its token at each tick, unless it has expired.</summary>
     public bool RenewsToken { get; init; }
 

@@ -99,6 +99,29 @@ internal sealed class ScaleTests
     public void A_token_that_expires_is_a_finding_only_after_small_steps(string episode, Validity validity, string warning) =>
         Assert.That(Run(Expiring, episode), Is.EqualTo((validity, warning)));
 
+    [TestCase("503 no quorum in term 403")]
+    [TestCase("500 entry 401 was not applied")]
+    public void A_number_in_an_error_does_not_excuse_a_stall(string error) =>
+        Assert.That(Run(Operated with { RefusesClientsAfter = (180 * MinuteMs, error) }, "uptime/idle").Validity,
+            Is.EqualTo(Validity.Invalid));
+
+    [Test]
+    public void An_expired_token_between_nodes_is_a_finding_although_clients_see_an_authentication_error() =>
+        Assert.That(Run(Expiring with { RefusesClientsAfter = (180 * MinuteMs, "503 n2 is unauthorized") }, "uptime/idle").Validity,
+            Is.EqualTo(Validity.Invalid));
+
+    [TestCase("401 the token has expired")]
+    [TestCase("rpc error: code = Unauthenticated")]
+    public void An_expired_token_of_the_clients_abandons_the_check_so_that_the_search_does_not_pass(string error)
+    {
+        var system = Operated with { RefusesClientsAfter = (180 * MinuteMs, error) };
+
+        var ledger = Search(system, Operated, "uptime/idle,uptime/elections", 2).Ledger;
+
+        Assert.That(ledger.AbandonedChecks.Select(each => each.AbandonedCheck), Is.EqualTo(["clock-jump"]));
+        Assert.That(ledger.Decide(requiresPrerequisites: false), Is.EqualTo(Validity.Unknown));
+    }
+
     [Test]
     public void A_search_confirms_a_failure_after_large_steps_with_small_ones()
     {

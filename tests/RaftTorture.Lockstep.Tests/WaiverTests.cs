@@ -67,6 +67,7 @@ internal sealed class WaiverTests
         [Waivers.ExitAfterDiskFault] = new(Plain, "catch-up/behind: disk-error at disk 1"),
         [Waivers.ExitAfterRemoval] = new(Basic with { RemovesAfterMs = 1000, ExitsWhenRemoved = true }, LongSilence) { Measured = Basic },
         [Waivers.ClockDrift] = new(Plain with { MaxClockSkewMs = 1000 }) { MeasuresItself = true },
+        [Waivers.ClientsLockedOut] = new(Plain with { RefusesClientsAfter = (3_600_000, "401") }, "uptime/idle"),
         [Waivers.IoUring] = new(Plain with { UsesIoUring = true }),
         [Waivers.DiskFaultMissed] = new(Plain with { HasVisibleFlushes = false }),
     };
@@ -104,7 +105,8 @@ internal sealed class WaiverTests
     public void A_plain_raft_needs_no_waiver_and_completes_every_check_that_can_be_abandoned()
     {
         var outcomes = RunEpisodes(Operated, Operated.Measure(), [Episode.Parse(Undisturbed), Episode.Parse("transfer/equal"),
-            Episode.Parse("members/remove: lost at message 1")], seed: 2).Trial.CheckOutcomes.ToList();
+            Episode.Parse("members/remove: lost at message 1")], seed: 2).Trial.CheckOutcomes
+            .Union(RunEpisodes(Operated, "uptime/overflow").Trial.CheckOutcomes).ToList();
 
         var abandonable = Waivers.All.Where(waiver => waiver.Abandons).Select(waiver => waiver.Check.Id).Distinct();
         Assert.That(outcomes.OfType<TrialOutcome.Skipped>(), Is.Empty);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using RaftTorture.Lockstep.Fuzz;
 
 namespace RaftTorture.Lockstep;
 
@@ -125,6 +126,11 @@ internal static class Waivers
         ExitAfterDiskFault = Add(new("exit-after-disk-fault", ExitCheck.Definition, "its disk had failed or was stalled")),
         ExitAfterRemoval = Add(new("exit-after-removal", ExitCheck.Definition, "it was being removed from the cluster")),
         ClockDrift = Add(new("clock-drift", ExitCheck.Definition, "the drift of the wall clocks may explain it") { IsPermanent = true }),
+
+        ClientsLockedOut = Add(new("clients-locked-out", Uptime.Definition, "the clients' credentials may have expired")
+        {
+            IsPermanent = true,
+        }),
 
         IoUring = Add(new("io-uring", DiskFaults, "the nodes use it, and the tracer cannot see into it")
         {

@@ -31,8 +31,13 @@ internal sealed class Clients(Conductor conductor, long seed)
     /// <summary>The last operator command; null before the first.</summary>
     public Request? LastCommand { get; private set; }
 
-    /// <summary>A clause that quotes the last response from a node if it was an error; otherwise empty.</summary>
-    public string LastError { get; private set; } = "";
+    /// <summary>The request that got the last response, if that was an error; otherwise null.</summary>
+    public Request? LastFailed { get; private set; }
+
+    /// <summary>A clause that quotes the response to <see cref="LastFailed"/>, or nothing.</summary>
+    public string LastError => LastFailed is { } request
+        ? $"; the last response was an error from {request.Node} for a {request.Operation.F}{ErrorOf(request)}"
+        : "";
 
     /// <summary>The keys that the final checks read.</summary>
     public List<string> Keys { get; } = [];
@@ -57,11 +62,14 @@ internal sealed class Clients(Conductor conductor, long seed)
     };
 
     /// <summary>The error of a request in parentheses, or nothing.</summary>
-    public static string ErrorOf(Request? request) => request?.Completion switch
+    public static string ErrorOf(Request? request) => ErrorText(request) is { } error ? $" ({error})" : "";
+
+    /// <summary>The error of a request; null if it has none.</summary>
+    public static string? ErrorText(Request? request) => request?.Completion switch
     {
-        Completion.Fail fail => $" ({fail.Error})",
-        Completion.Unknown unknown => $" ({unknown.Error})",
-        _ => "",
+        Completion.Fail fail => fail.Error,
+        Completion.Unknown unknown => unknown.Error,
+        _ => null,
     };
 
     /// <summary>Caps a value size at the system's limit.</summary>
@@ -149,8 +157,7 @@ internal sealed class Clients(Conductor conductor, long seed)
         foreach (var request in _open.FindAll(request => !request.IsOpen))
         {
             _open.Remove(request);
-            LastError = request is { IsOk: true } or { Completion: Completion.Fail { Error: HistoryEvent.CasMiss } } ? ""
-                : $"; the last response was an error from {request.Node} for a {request.Operation.F}{ErrorOf(request)}";
+            LastFailed = request is { IsOk: true } or { Completion: Completion.Fail { Error: HistoryEvent.CasMiss } } ? null : request;
             var (operation, result) = (request.Operation, AnswerOf(request));
             Cluster.Record(new LockstepMove(MoveKind.Answer, request.Node)
             {

@@ -104,9 +104,14 @@ internal sealed partial class Uptime(EpisodeRun run)
         _ => $"{seconds} s",
     };
 
-    /// <summary>Matches the error of a client whose token has expired. The target file saves such a token only once.</summary>
-    [GeneratedRegex(@"\b40[13]\b|unauthenticated|unauthorized|invalid auth", RegexOptions.IgnoreCase)]
+    /// <summary>Matches an authentication error. A number counts only as a status code, and not as a term or an index.</summary>
+    [GeneratedRegex(@"(^|\b(answer|HTTP|status|code)\W+)40[13]\b|unauthenticated|unauthorized|invalid auth", RegexOptions.IgnoreCase)]
     private static partial Regex AuthenticationError();
+
+    /// <summary>Whether the clients' token may have expired, which the target file saves only once.</summary>
+    /// <remarks>An expired token between nodes can cause the same error. It is the cause if the nodes report no leader.</remarks>
+    private bool MayClientsBeLockedOut() => _steps > 0 && AuthenticationError().IsMatch(Clients.ErrorText(_c.Clients.LastFailed) ?? "")
+        && (ClusterActions.LeaderAmong(Running) is not null || Running.All(node => _c.Cluster.AskRole(node.Name) is null));
 
     /// <summary>Runs a script and the final checks, whose failures may be only warnings too.</summary>
     private void Run(int stepSeconds, Action script)
@@ -122,14 +127,19 @@ internal sealed partial class Uptime(EpisodeRun run)
             var gap = FinalChecks.Run(_c, isShort: true);
             RequireRunning();
             SetupFailedException.Require(gap is null, $"in the final checks, {gap}");
+            _c.Checks.Complete(Definition);
             run.End(run.Summary ?? $"the cluster reached an age of {Format(AgeSeconds)}, in steps of {Format(_stepSeconds)}");
         }
-        catch (FindingException failed) when (failed.Symptom.Harm == Harm.Stall && AuthenticationError().IsMatch(_c.Clients.LastError))
+        catch (FindingException failed) when (failed.Symptom.Harm == Harm.Stall)
         {
-            run.GiveUp($"credentials for clients that last {Format(AgeSeconds)}{_c.Clients.LastError}");
-        }
-        catch (FindingException failed) when (failed.Symptom.Harm == Harm.Stall && IsExcused)
-        {
+            if (MayClientsBeLockedOut())
+            {
+                _c.Checks.Waive(Waivers.ClientsLockedOut);
+                run.GiveUp($"credentials for clients that last {Format(AgeSeconds)}{_c.Clients.LastError}");
+            }
+
+            if (!IsExcused)
+                throw;
             Excuse(failed.Message);
         }
     }
