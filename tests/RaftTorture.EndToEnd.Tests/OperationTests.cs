@@ -11,9 +11,6 @@ public class OperationTests : SweepFixture
     private const string Append = "def on_append(self, ask):", Reject = "following = max(1, following - 50)";
     private const string TrustsMatch = "following = self.match[peer] + 1; self.changed.wait(0.05)";
 
-    private static readonly (string, string) LeadsAlone =
-        ("threading.Thread(target=self.watch, daemon=True).start()", "self.role, self.leader, self.match = 'leader', name, {}");
-
     [TestCase("print('ERROR closed', flush=True), os._exit(3)", "log-patterns: {fail: [ERROR]}", "")]
     [TestCase($"time.sleep(1.5), {Erase}", "", "linearizable")]
     [TestCase(Erase, "operations: {stop-signal: SIGUSR1}", "")]
@@ -65,8 +62,7 @@ public class OperationTests : SweepFixture
         // From its second start on, n1 has no peers if its disk is empty.
         var founds = "arguments.name == 'n1' and not os.path.exists('raft.jsonl') and os.path.exists('FOLDER/started') and peers.clear(); "
             + "arguments.name == 'n1' and open('FOLDER/started', 'w')";
-        var leadsWithoutPeers = (LeadsAlone.Item1, $"{LeadsAlone.Item1} if peers else None\n        if not peers: {LeadsAlone.Item2}");
-        return AssertAsync(With(TinyRaft(leadsWithoutPeers, AtStart(founds.Replace("FOLDER", Folder))), field), "empty-disk", expected);
+        return AssertAsync(With(TinyRaft(AtStart(founds.Replace("FOLDER", Folder))), field), "empty-disk", expected);
     }
 
     [Test]
@@ -155,12 +151,12 @@ public class OperationTests : SweepFixture
     public Task A_single_node_must_fsync(string atStart, string expected)
     {
         Need.LoopDisks();
-        return AssertAsync(TinyRaft(LeadsAlone, ("Handler.node = ", $"{atStart}Handler.node = ")), "single-node", expected);
+        return AssertAsync(TinyRaft(("Handler.node = ", $"{atStart}Handler.node = ")), "single-node", expected);
     }
 
     [Test]
     public Task A_node_that_commits_nothing_alone_is_not_blamed() =>
-        AssertAsync(TinyRaft(LeadsAlone, ("def count(self):", "def count(self):\n        return")), "single-node", "unknown");
+        AssertAsync(TinyRaft(("def count(self):", "def count(self):\n        return")), "single-node", "unknown");
 
     [TestCase("graceful-restart", "shutdown")]
     [TestCase("new-address", "change-address")]
