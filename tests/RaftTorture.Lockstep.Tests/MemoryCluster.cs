@@ -29,6 +29,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     private readonly List<string> _exits = [];
     private (Request Request, bool WasLeader)? _slow;
     private string? _crash, _starting;
+    private long? _sessionUsedMs;
     private int _step, _removals, _transfers;
     private int? _bufferBytes;
     private bool _hasCutPower, _areWallClocksSynchronized;
@@ -61,6 +62,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
             ChecksOneLeader = _system.ChecksOneLeader,
             ChecksMajority = _system.ChecksMajority,
             ChecksSuccessor = _system.ChecksSuccessor,
+            KeyTtlSeconds = _system.KeyTtlSeconds,
             FailOn = _system.FailOn is { } check ? [check] : [],
             Bounds = _system.MaxOpenFiles is { } max ? new Dictionary<string, int> { ["open-files"] = max } : [],
             HasCas = _system.HasCas,
@@ -88,6 +90,9 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     /// <summary>For a system without sessions, the log index of each such client's write.</summary>
     public Dictionary<int, long> FirstCopies { get; } = [];
+
+    /// <summary>When a node first answered a request for each key.</summary>
+    public Dictionary<string, long> FirstUsedMs { get; } = [];
 
     public long SleptNs { get; private set; }
 
@@ -303,20 +308,13 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     public Request Send(string node, Operation operation, bool isSlow)
     {
         var request = new Request(node, operation);
-        var invocation = new HistoryEvent
-        {
-            Index = _history.Count,
-            TimeNs = ElapsedNs,
-            Process = new ProcessId(_history.Count),
-            Type = EventType.Invoke,
-            F = operation.F,
-            Key = operation.Key,
-            Value = operation.Value,
-            Node = node,
-        };
         if (!operation.IsResent)
-            _history.Add(_invocations[request] = invocation);
-        if (isSlow)
+            Invoke(request);
+        var hasSession = !(_nodes[node].NowMs - _sessionUsedMs > _system.SessionMs);
+        _sessionUsedMs = hasSession ? _nodes[node].NowMs : _sessionUsedMs;
+        if (!hasSession)
+            Complete(request, new Completion.Fail("the session has expired"));
+        else if (isSlow)
             _slow = (request, _nodes[node].Leads);
         else if (!operation.IsResent || !_system.LosesResentRequests)
             Step(() => _nodes[node].Ask(request));
@@ -340,6 +338,15 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     }
 
     public void Abandon(Request request) => Complete(request, new Completion.Unknown("no answer"));
+
+    public void CloseIdleClients() => _sessionUsedMs = null;
+
+    public void RecordPossibleExpiry(string key)
+    {
+        var request = new Request(_nodes.Keys.First(), Operation.Delete(key));
+        Invoke(request);
+        Abandon(request);
+    }
 
     /// <remarks>
     /// The nodes are already running, but their clocks have not advanced. The last node can therefore start over with an empty disk.
@@ -464,7 +471,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
             _held.Add(burst = new MemoryBurst(connection.Id, from, to, _step) { IsOpening = isOpening && _system.GreetingBytes == 0 });
         var output = new ArrayBufferWriter<byte>();
         MessageCodec.Encode(message, output);
-        var bytes = output.WrittenCount;
+        var bytes = output.WrittenCount + (message is Message.InstallSnapshot { Offset: 0 } ? _system.SnapshotPaddingBytes : 0);
         for (; bytes > _bufferBytes; bytes -= _bufferBytes.Value)
         {
             burst.Add(null, _bufferBytes.Value);
@@ -499,6 +506,18 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         _held.Add(new MemoryBurst(connection.Id, node, peer, step: 0) { IsEnd = true });
         Close(connection, node);
     }
+
+    private void Invoke(Request request) => _history.Add(_invocations[request] = new HistoryEvent
+    {
+        Index = _history.Count,
+        TimeNs = ElapsedNs,
+        Process = new ProcessId(_history.Count),
+        Type = EventType.Invoke,
+        F = request.Operation.F,
+        Key = request.Operation.Key,
+        Value = request.Operation.Value,
+        Node = request.Node,
+    });
 
     private bool GoesAstray() => _system.PicksSuccessor
         || (_system.IgnoresSuccessor && ++_transfers % 3 == 0) || (_system.LosesTransferToRequests && _invocations.Count > 0);

@@ -40,7 +40,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     private string[] _forgotten = [];
     private Configuration? _committed;
     private Exception? _crash;
-    private Term? _busyInTerm;
+    private Term? _busyInTerm, _termAtStart;
     private readonly List<Message.VoteReply> _votes = [];
 
     /// <summary>The writes that wait for their session, keyed by the request that opens it.</summary>
@@ -111,13 +111,13 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     public MemberList? Members => !IsUp || Replica.Configuration.Voters.IsEmpty || (system.ListsOnlyAsLeader && !Leads) ? null : new(
         Replica.AppliedIndex.Value,
         [.. ListedVoters.Where(voter => voter != id || !system.ListsOnlyPeers).Select(voter => $"{voter}").Except(_forgotten)],
-        [.. Learners.Except(ListedVoters).Select(learner => $"{learner}")]);
+        [.. (_listsAll ? members : Learners).Except(ListedVoters).Select(learner => $"{learner}")]);
 
     private Configuration Listed => system.ListsAtCommit && _committed is not null ? _committed : Replica.Configuration;
 
     private IEnumerable<NodeId> Learners => Listed.Members.Where(member => !member.IsVoter).Select(member => member.Id);
 
-    private IEnumerable<NodeId> ListedVoters => _listsAll ? members
+    private IEnumerable<NodeId> ListedVoters => _listsAll && !system.ListsRemovedAsLearner ? members
         : system.ListsLearnersAsVoters ? Replica.Configuration.Members.Select(member => member.Id)
         : Listed.Voters;
 
@@ -261,6 +261,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         isRefused |= message is Message.InstallSnapshot && _busyInTerm == message.Term;
         isRefused |= message is Message.InstallSnapshot chunk && chunk.Offset > system.MaxSnapshotBytes
             && NowMs - (_limitedSinceMs ??= NowMs) < system.SnapshotLimitMs;
+        isRefused |= _startedMs > system.IgnoresEntriesAfterMs && message.Term == _termAtStart
+            && message is Message.AppendEntries { Entries.Length: > 0 } or Message.InstallSnapshot;
         isRefused |= system.IgnoresOldPreVotes && message is Message.RequestVote { IsPreVote: true } && message.Term < Replica.Term;
         if (message is Message.InstallSnapshot)
             State.ReceiveSnapshot(cluster.History.Where(e => e is { F: Functions.Write, Value: Value.Nil }).Select(e => e.Key!));
@@ -434,8 +436,12 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         if (!_asked.Remove(requestId, out var asked) || (system.ForgetsRequestsWhenDeposed && !Leads && asked.SinceMs < NowMs))
             return;
         var isRead = asked.Request.Operation.F == Functions.Read;
+        var writtenMs = cluster.FirstUsedMs.GetValueOrDefault(asked.Request.Operation.Key, NowMs);
+        cluster.FirstUsedMs[asked.Request.Operation.Key] = writtenMs;
         Completion completion = answer switch
         {
+            ClientAnswer.Done when isRead && system.HasLostKey?.Invoke(Name, (NowMs - writtenMs) / 3_600_000) is true =>
+                new Completion.Ok(Value.Absent),
             ClientAnswer.Done { Result: KvResult.Done done } when isRead =>
                 new Completion.Ok(State.Read(asked.Request.Operation.Key, done.Value) is { } value ? Value.Of(value) : Value.Absent),
             ClientAnswer.Done { Result: KvResult.CasMiss miss } =>
@@ -499,7 +505,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             : [];
         Apply(new Batch([], []));
         (_applied, _term) = (Replica.AppliedIndex.Value, Replica.Term.Value);
-        Gauges = CurrentReport;
+        (Gauges, _termAtStart) = (CurrentReport, Replica.Term);
     }
 
     private void FireTimers(long beforeMs)
@@ -578,7 +584,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         foreach (var gone in members.Except(peers.Select(peer => peer.Id)))
             _contacts.Remove(gone);
         peers.ForEach(peer => _contacts.TryAdd(peer.Id, (NowMs, NowMs)));
-        var silent = peers.FindAll(peer => NowMs - _contacts[peer.Id].LastMs > 200);
+        var silent = peers.FindAll(peer => NowMs - _contacts[peer.Id].LastMs > Math.Max(200, silenceMs / 5));
         if (silent is [{ IsVoter: true, Id: var voter }] && NowMs - _contacts[voter].LastMs > silenceMs && ListedVoters.Count() > 2)
             Change(system.DemotesAfterMs is null ? new MembershipChange.Remove(voter) : new MembershipChange.Demote(voter));
         else if (silent is [] && peers.Find(peer => !peer.IsVoter && NowMs - _contacts[peer.Id].SinceMs > 5000) is { } learner)

@@ -433,6 +433,30 @@ internal sealed record MemorySystem(string Name)
     /// <summary>The error with which a node refuses all requests of clients once its clock has reached this time.</summary>
     public (int Ms, string Error)? RefusesClientsAfter { get; init; }
 
+    /// <summary>The clients' session ends after this long without a request. Only new clients are served then.</summary>
+    public int? SessionMs { get; init; }
+
+    /// <summary>Whether a read finds a key absent, given the node and how many hours ago the key was first written.</summary>
+    public Func<string, long, bool>? HasLostKey { get; init; }
+
+    /// <summary>The field <c>key-ttl-seconds</c> of a target file.</summary>
+    public int? KeyTtlSeconds { get; init; }
+
+    /// <summary>A snapshot takes this many more bytes on the wire, as a preallocated file does.</summary>
+    public int SnapshotPaddingBytes { get; init; }
+
+    /// <summary>A bug: a node that has restarted after this time ignores entries, but not heartbeats, until the term changes.</summary>
+    public int? IgnoresEntriesAfterMs { get; init; }
+
+    /// <summary>A new member asks to join when it starts.</summary>
+    public bool JoinsByItself { get; init; }
+
+    /// <summary>The target file removes a member by a signal.</summary>
+    public bool LeavesByItself { get; init; }
+
+    /// <summary>With <see cref="UndoesRemovals"/>: the node is listed as a learner, as if the leader had added it from gossip.</summary>
+    public bool ListsRemovedAsLearner { get; init; }
+
     /// <summary>A node renews its token at each tick, unless it has expired.</summary>
     public bool RenewsToken { get; init; }
 

@@ -140,7 +140,74 @@ internal sealed class ScaleTests
         Assert.That(Run(Renewing with { TokenMs = 30_000 }, "uptime/idle"), Is.EqualTo((Validity.Unknown, "clock-jump")));
     }
 
+    [TestCase("uptime/idle")]
+    [TestCase("uptime/overflow")]
+    public void Client_sessions_may_expire(string episode) =>
+        Assert.That(Run(Operated with { SessionMs = 60 * MinuteMs }, episode), Is.EqualTo((Validity.Valid, "")));
+
+    [Test]
+    public void A_stall_quotes_the_response_to_the_refused_write() => Assert.That(
+        RunEpisodes(Operated with { RefusesClientsAfter = (180 * MinuteMs, "410 gone") }, "uptime/idle", Operated).Verdict.Summary,
+        Does.Contain("410 gone"));
+
+    [TestCase(5, "uptime/follower-down")]
+    [TestCase(30_000, "uptime/follower-down")]
+    [TestCase(30_000, "uptime/follower-down step=1800")]
+    public void A_long_reconnect_backoff_is_only_a_slow_recovery(int minutes, string episode)
+    {
+        var system = Operated with { MaxRedialMs = minutes * MinuteMs, HasPreVotes = true, LeaderRefusesCandidates = true };
+
+        Assert.That(Run(system, episode), Is.EqualTo((Validity.Valid, "slow-recovery")));
+    }
+
+    [Test]
+    public void A_follower_that_hears_the_leader_and_stays_behind_gets_no_excuse_from_a_backoff()
+    {
+        var system = Operated with { IgnoresEntriesAfterMs = 180 * MinuteMs, HasPreVotes = true, LeaderRefusesCandidates = true };
+
+        Assert.That(Run(system, "uptime/follower-down"), Is.EqualTo((Validity.Invalid, "")));
+    }
+
+    [TestCase(null, 60 * MinuteMs, "The cluster has removed n")]
+    [TestCase(60 * MinuteMs, null, " is cut off, and ")]
+    public void The_test_goes_on_after_the_cluster_has_dropped_the_dead_voter(int? demotesMs, int? removesMs, string sentence)
+    {
+        var system = MemorySystem.Plain with { HasOperator = true, DemotesAfterMs = demotesMs, RemovesAfterMs = removesMs };
+
+        var (verdict, trial, story) = RunEpisodes(system, "uptime/follower-down");
+
+        Assert.That((verdict.Validity, Warnings(trial.CheckOutcomes)), Is.EqualTo((Validity.Valid, "")), verdict.Summary);
+        Assert.That(story, Has.Some.Contains(sentence));
+    }
+
+    [TestCase("all", 24, null, Validity.Valid, "expired-keys")]
+    [TestCase("all", 24, 24, Validity.Valid, "")]
+    [TestCase("all", 24, 48, Validity.Invalid, "")]
+    [TestCase("all", 6, 24, Validity.Invalid, "")]
+    [TestCase("n1", 24, null, Validity.Invalid, "")]
+    [TestCase("n2", 24, null, Validity.Invalid, "")]
+    [TestCase("n3", 24, 24, Validity.Invalid, "")]
+    public void Keys_may_vanish_on_all_nodes_but_not_before_their_ttl(
+        string nodes, int hours, int? ttlHours, Validity validity, string warning)
+    {
+        var system = Operated with
+        {
+            HasLostKey = (node, age) => (nodes == "all" || nodes == node) && age >= hours,
+            KeyTtlSeconds = ttlHours * 3600,
+        };
+
+        Assert.That(Run(system, "uptime/idle"), Is.EqualTo((validity, warning)));
+    }
+
+    [TestCase("slow-link/snapshot")]
+    [TestCase("large-state/snapshot mib=1")]
+    public void One_copy_of_a_preallocated_snapshot_is_neither_slow_nor_wasted(string episode) =>
+        Assert.That(Run(Operated with { SnapshotPaddingBytes = 8 << 20 }, episode), Is.EqualTo((Validity.Valid, "")));
+
     [TestCase("files", "leak")]
+    [TestCase("a pool of 50", "")]
+    [TestCase("a pool of 200", "")]
+    [TestCase("memory that is freed in part", "")]
     [TestCase("threads", "leak")]
     [TestCase("memory", "leak")]
     [TestCase("garbage", "")]
@@ -148,27 +215,42 @@ internal sealed class ScaleTests
     [TestCase("nothing measured", "")]
     public void What_grows_with_every_election_and_is_never_freed_is_a_leak(string growth, string warning)
     {
-        var system = Operated with { Usage = node => Usage(node.Name, (int)node.Replica.Term.Value, isOld: node.NowMs > 4 * MinuteMs) };
+        var sampledMs = new Dictionary<string, long>();
+        var system = Operated with { Usage = node => Usage(node.Name, (int)node.Replica.Term.Value, HasJustAged(node)) };
 
         Assert.That(Run(system, "uptime/elections"), Is.EqualTo((Validity.Valid, warning)));
+
+        bool HasJustAged(MemoryNode node)
+        {
+            var hasAged = node.NowMs - sampledMs.GetValueOrDefault(node.Name) > 3 * MinuteMs;
+            sampledMs[node.Name] = node.NowMs;
+            return hasAged;
+        }
 
         ResourceSample Usage(string node, int term, bool isOld) => growth switch
         {
             "files" => new(0, node, null, null, 20 + term),
             "threads" => new(0, node, null, null, null) { Threads = 20 + term },
             "memory" => new(0, node, (50L + term) << 20, null, null),
+            "a pool of 50" => new(0, node, null, null, null) { Threads = Math.Min(2 * term, 50) },
+            "a pool of 200" => new(0, node, null, null, Math.Min(2 * term, 200)),
+            "memory that is freed in part" => new(0, node, (isOld ? 190L : 100 + Math.Min(term * 3 / 4, 160)) << 20, null, null),
             "garbage" => new(0, node, (50L + (term % 30)) << 20, null, null),
             "files until a timeout" => new(0, node, null, null, isOld ? 20 : 20 + term),
             _ => new(0, node, null, null, null),
         };
     }
 
-    [Test]
-    public void A_leader_that_leaks_while_a_follower_is_down_gets_a_warning()
+    [TestCase(100_000, "leak")]
+    [TestCase(100, "")]
+    public void A_leader_that_leaks_while_a_follower_is_down_gets_a_warning(int maxFiles, string warning)
     {
-        var system = MemorySystem.Plain with { Usage = node => new(0, node.Name, null, null, node.Leads ? (int)(node.NowMs / 1000) : 0) };
+        var system = MemorySystem.Plain with
+        {
+            Usage = node => new(0, node.Name, null, null, node.Leads ? Math.Min(maxFiles, (int)(node.NowMs / (30 * MinuteMs))) : 0),
+        };
 
-        Assert.That(Warnings(RunEpisodes(system, "uptime/follower-down step=1800").Trial.CheckOutcomes), Is.EqualTo("leak"));
+        Assert.That(Warnings(RunEpisodes(system, "uptime/follower-down step=1800").Trial.CheckOutcomes), Is.EqualTo(warning));
     }
 
     [Test]

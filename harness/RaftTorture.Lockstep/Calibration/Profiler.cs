@@ -36,6 +36,8 @@ internal sealed class Profiler(SystemProfile known)
 
     public void NoteSnapshotEntries(int count) => Profile = Profile with { SnapshotEntries = count };
 
+    public void NoteSnapshotBytes(long bytes) => Profile = Profile with { SnapshotBytes = bytes };
+
     public void NoteCatchUp(long ns) => Profile = Profile with { CatchUpNs = Math.Max(Profile.CatchUpNs, ns) };
 
     public void NoteFailsAfterPowerCut() => Profile = Profile with { FailsAfterPowerCut = true };

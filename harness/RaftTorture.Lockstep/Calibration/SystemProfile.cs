@@ -158,6 +158,9 @@ internal sealed record SystemProfile
     /// </summary>
     public int? SnapshotEntries { get; init; }
 
+    /// <summary>The bytes that a node needed to catch up from a snapshot of a tiny state; 0 until that is tested.</summary>
+    public long SnapshotBytes { get; init; }
+
     /// <summary>Whether a node did not start after a power cut. Later trials kill nodes, so that this hides no other finding.</summary>
     public bool FailsAfterPowerCut { get; init; }
 
@@ -234,6 +237,7 @@ internal sealed record SystemProfile
         AppendsOneWriteAtATime = AppendsOneWriteAtATime || after.AppendsOneWriteAtATime,
         VoterWaitNs = after.VoterWaitNs == before.VoterWaitNs ? VoterWaitNs : after.VoterWaitNs,
         SnapshotEntries = SnapshotEntries > after.SnapshotEntries ? SnapshotEntries : after.SnapshotEntries ?? SnapshotEntries,
+        SnapshotBytes = Math.Max(SnapshotBytes, after.SnapshotBytes),
         FailsAfterPowerCut = FailsAfterPowerCut || after.FailsAfterPowerCut,
         AppliedOnlyRises = AppliedOnlyRises && after.AppliedOnlyRises,
         CatchUpNs = Math.Max(CatchUpNs, after.CatchUpNs),

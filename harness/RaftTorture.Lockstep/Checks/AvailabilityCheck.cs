@@ -53,7 +53,8 @@ internal static class AvailabilityCheck
             {
                 if (change?.IsListed() is true || (deadline.HasPassedElection && HasLostMajority()))
                     return GiveUp();
-                deadline.Tick(majority, () => $"no write succeeded at {Names(majority)}, which {which}");
+                deadline.Tick(majority, () =>
+                    $"no write succeeded{Clients.ErrorOf(write.LastFailed)} at {Names(majority)}, which {which}");
             }
 
             deadline.End();

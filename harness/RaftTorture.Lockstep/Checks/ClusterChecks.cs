@@ -36,6 +36,7 @@ internal sealed class ClusterChecks
         StallCheck.Definition,
         SlowTransfer.Definition,
         Uptime.Definition,
+        KeyExpiryCheck.Definition,
         TransferWasteCheck.Definition,
         LeakCheck.Definition,
         ResourceCheck.Definition,

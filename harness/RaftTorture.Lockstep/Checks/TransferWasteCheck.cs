@@ -15,7 +15,7 @@ internal sealed class TransferWasteCheck(Conductor c, Member node, long stateByt
     };
 
     /// <summary>A text encoding may double the size of the state, and one repetition may double that again.</summary>
-    public const int MaxCopies = 5;
+    private const int MaxCopies = 5;
 
     private readonly long _bytesBefore = Received(c, node);
     private (long? Applied, long Bytes, long TickedNs, Deadline Deadline)? _progress;
@@ -23,7 +23,12 @@ internal sealed class TransferWasteCheck(Conductor c, Member node, long stateByt
     public long ReceivedBytes => Received(c, node) - _bytesBefore;
 
     /// <summary>Whether the node has applied none of several copies. The caller must then wait for progress or a stall.</summary>
-    public bool IsRepeating => _progress is var (_, bytes, _, _) && ReceivedBytes - bytes > MaxCopies * stateBytes;
+    public bool IsRepeating => _progress is var (_, bytes, _, _) && ReceivedBytes - bytes > MaxBytes;
+
+    public bool IsWasteful => ReceivedBytes > MaxBytes;
+
+    /// <summary>A snapshot also has bytes that do not depend on the state, as when its file is preallocated.</summary>
+    private long MaxBytes => MaxCopies * (stateBytes + c.Profile.SnapshotBytes);
 
     /// <summary>Applies the liveness limit to a transfer that only repeats itself.</summary>
     /// <exception cref="FindingException">The node is stuck.</exception>
@@ -49,7 +54,7 @@ internal sealed class TransferWasteCheck(Conductor c, Member node, long stateByt
     /// <summary>Called when the node has caught up.</summary>
     public void End()
     {
-        if (ReceivedBytes > MaxCopies * stateBytes)
+        if (IsWasteful)
         {
             c.Checks.Report(Definition, $"{node} received {LargeState.Format(ReceivedBytes)} to catch up on a state of "
                 + $"{LargeState.Format(stateBytes)}, although no message was lost or delayed");

@@ -84,9 +84,11 @@ internal sealed class Deadline(Conductor c)
     }
 
     /// <summary>Sends a write to every node, because an idle Raft group may stop its timers until a request wakes it.</summary>
+    /// <remarks>New clients send them, because the sessions of the old ones may have expired.</remarks>
     private void WriteToAll(Member[] nodes)
     {
         c.Clients.Abandon(_writesToAll);
+        c.Cluster.CloseIdleClients();
         (_wroteToAllNs, _writesToAll) =
             (TickedNs, [.. nodes.Where(node => node.IsPresent).Select(node => c.Clients.Write(node, UnreadKey))]);
     }

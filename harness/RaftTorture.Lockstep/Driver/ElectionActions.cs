@@ -253,11 +253,12 @@ internal static class ElectionActions
             c.Exchange(leader, [node]); // Reads may have made the log longer.
             if (attempt > 0)
                 GiveLongerLog(c, leader, node);
-            c.TryElect(node, [.. c.Others(node, leader).Append(leader).Take(c.All.Length / 2)]);
+            var voters = c.Others(node, leader).Append(leader).Where(each => each.Membership == Membership.Voter);
+            c.TryElect(node, [.. voters.Take(c.All.Length / 2)]);
             leader = c.Stabilize();
         }
 
-        if (leader != node)
+        if (leader != node && Voters.Among(c, c.All).Length > 2)
         {
             // A particular node may be unable to win, but the nodes other than the leader must be able to elect someone.
             c.AddToTimeline($"{node} is not elected. {leader} is cut off, and time passes for {Names(c.Others(leader))}.");

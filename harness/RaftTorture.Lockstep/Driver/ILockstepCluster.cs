@@ -108,6 +108,12 @@ internal interface ILockstepCluster
     /// <summary>Ends a request that is still open. Its outcome is unknown.</summary>
     void Abandon(Request request);
 
+    /// <summary>Closes the clients that have no open request, so that later requests open new connections and sessions.</summary>
+    void CloseIdleClients();
+
+    /// <summary>Adds a delete with an unknown outcome to the history, without sending it.</summary>
+    void RecordPossibleExpiry(string key);
+
     /// <summary>Starts all nodes for the first time, and sets the cluster up.</summary>
     /// <param name="startLast">If not null, it is called to start the last node with <see cref="Start"/>.</param>
     void StartAll(Action? startLast);
@@ -248,6 +254,9 @@ internal sealed record LockstepAbilities(
 
     /// <inheritdoc cref="NodeChecks.SynchronizesWallClocks"/>
     public bool SynchronizesWallClocks { get; init; }
+
+    /// <inheritdoc cref="NodeChecks.KeyTtlSeconds"/>
+    public int? KeyTtlSeconds { get; init; }
 
     /// <inheritdoc cref="NodeChecks.FailOn"/>
     public IReadOnlyCollection<string> FailOn { get; init; } = [];

@@ -292,7 +292,10 @@ internal static class LogActivities
         int[] guesses = c.Abilities.CanSnapshot ? [FewestWrites, SomeWrites] : [];
         foreach (var count in guesses.Concat([Lag.FewWrites, Lag.ManyWrites]).TakeWhile(_ => c.Profile.SnapshotEntries is null))
         {
+            var received = c.Others(leader)[0].CountFrom(leader);
             var lag = FallBehindAndCatchUp(run, leader, c.Others(leader)[0], count);
+            if (lag.IsSnapshot)
+                c.Profiler.NoteSnapshotBytes(received());
             if (lag.IsSnapshot || count == Lag.ManyWrites)
                 c.Profiler.NoteSnapshotEntries(lag.IsSnapshot ? count : 0);
         }

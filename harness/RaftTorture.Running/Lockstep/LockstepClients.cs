@@ -108,9 +108,20 @@ internal sealed class LockstepClients(ICluster cluster, ISteppedWorld world, His
     /// <summary>Closes the clients that have no open request, so that their connections do not count as a node's open files.</summary>
     public void CloseIdle()
     {
-        foreach (var call in _calls.FindAll(call => call.Task.IsCompleted).Where(_calls.Remove))
+        var idle = _calls.FindAll(call => call.Task.IsCompleted);
+        foreach (var call in idle.Where(_calls.Remove))
             DisposeCall(call);
-        world.Serve(TimeSpan.FromMilliseconds(1));
+        if (idle.Count > 0)
+            world.Serve(TimeSpan.FromMilliseconds(1));
+    }
+
+    /// <inheritdoc cref="ILockstepCluster.RecordPossibleExpiry"/>
+    public void RecordPossibleExpiry(string key)
+    {
+        var (process, unknown) = (new ProcessId(_processes++), new Completion.Unknown("not sent: the key may have expired"));
+        var delete =
+            recorder.Record(position => HistoryEventFactory.Invocation(position, process, cluster.Nodes[0], Operation.Delete(key)));
+        recorder.Record(position => HistoryEventFactory.Completed(position, delete, unknown));
     }
 
     public void Dispose()

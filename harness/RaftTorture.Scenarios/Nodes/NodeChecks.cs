@@ -37,6 +37,9 @@ public sealed record NodeChecks
     /// <summary>Whether lockstep keeps the wall clocks of the nodes together, for a system that compares them.</summary>
     public bool SynchronizesWallClocks { get; init; }
 
+    /// <summary>How long a key lasts after it was written; null if the target file does not say that keys expire.</summary>
+    public int? KeyTtlSeconds { get; init; }
+
     /// <summary>Whether lockstep keeps the traffic between the nodes, so that reports can show their messages.</summary>
     public bool CapturesMessages { get; init; } = true;
 

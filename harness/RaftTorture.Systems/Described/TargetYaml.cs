@@ -24,7 +24,7 @@ internal static class TargetYaml
         "local-read", "install", "version-command", "workloads", "config-files", "faults", "checkers", "capture-messages",
         "proto", "proto-path", Functions.Delete, "detects-duplicates",
         "user", "data", "compose", "peer-separator", "max-value-bytes", "status-checks", "expected", "fail-on", "wall-clocks",
-        "disk-size-mib", "witnesses", "operations", "liveness-seconds", "stdin",
+        "disk-size-mib", "witnesses", "operations", "liveness-seconds", "stdin", "key-ttl-seconds",
     ];
 
     /// <summary>xfs needs 300 MiB, and formatting a terabyte takes too long for a test.</summary>
@@ -248,6 +248,9 @@ internal static class TargetYaml
             Operations = OperationsOf(fields.Fields("operations")?.Only("stop-signal", "stop-timeout-seconds", "downgrade")),
             Witnesses = fields.Texts("witnesses"),
             SynchronizesWallClocks = fields.Choice("wall-clocks", "independent", "synchronized") == "synchronized",
+            KeyTtlSeconds = fields.Number("key-ttl-seconds") is < 1
+                ? throw fields.Refusal("key-ttl-seconds", "must be at least 1")
+                : fields.Number("key-ttl-seconds"),
             CapturesMessages = fields.Boolean("capture-messages") ?? true,
             Skipped = [.. names.Where(name => !(status?.Boolean(name) ?? (isDurable || name != StatusVerdict.RisingTerms)))],
             DefaultPatterns = patterns?.Boolean("defaults") ?? true,

@@ -110,6 +110,7 @@ public sealed class TargetYamlTests
     [TestCase("fail-on: [dead-link]", "line 7: fail-on has 'dead-link', which is not a warning")]
     [TestCase("operations: {stop-signal: SIGKILL}", "line 7: stop-signal")]
     [TestCase("operations: {stop-timeout-seconds: 0}", "line 7: stop-timeout-seconds")]
+    [TestCase("key-ttl-seconds: 0", "line 7: key-ttl-seconds must be at least 1")]
     [TestCase("wall-clocks: same", "line 7: wall-clocks")]
     [TestCase("liveness-seconds: 0", "line 7: liveness-seconds")]
     [TestCase("disk-size-mib: 100", "line 7: disk-size-mib")]

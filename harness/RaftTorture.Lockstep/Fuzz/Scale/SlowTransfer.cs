@@ -14,7 +14,7 @@ internal sealed class SlowTransfer(EpisodeRun run, bool isDiskSlow)
 
     private const int StateBytes = 600_000;
 
-    /// <summary>The link carries the state once in this many election timeouts.</summary>
+    /// <summary>The link carries one copy of the state in this many election timeouts.</summary>
     private const int ElectionsPerState = 10;
 
     /// <summary>How many election timeouts each fsync takes on a slow disk.</summary>
@@ -25,7 +25,7 @@ internal sealed class SlowTransfer(EpisodeRun run, bool isDiskSlow)
 
     private readonly Conductor _c = run.Conductor;
     private readonly Member _node = run.Second;
-    private int _slowFsyncs;
+    private int _slowFsyncs, _bytesPerElection;
     private long _fsyncNs;
 
     /// <param name="isSnapshot">Whether the other nodes compact their logs first.</param>
@@ -33,8 +33,9 @@ internal sealed class SlowTransfer(EpisodeRun run, bool isDiskSlow)
     {
         LargeState.LeaveBehind(run, StateBytes, isSnapshot);
         var (index, traffic) = (run.Leader.Applied, new TransferWasteCheck(_c, _node, StateBytes));
+        _bytesPerElection = (int)((StateBytes + (isSnapshot ? _c.Profile.SnapshotBytes : 0)) / ElectionsPerState);
         var obstacle = isDiskSlow ? $"a disk that needs {ElectionsPerFsync * _c.Profile.ElectionNs / 1e9:0.0} s for each fsync"
-            : $"a link of {StateBytes / (ElectionsPerState * _c.Profile.ElectionNs / 1e6):0} kB/s";
+            : $"a link of {_bytesPerElection / (_c.Profile.ElectionNs / 1e6):0} kB/s";
         (_c.WasDisturbed, _c.IsAtDecisiveStep) = (true, true);
         _c.AddToTimeline($"{_node} is connected again, with {obstacle}. Clients keep writing.");
         _c.Awaited = $"{_node} to catch up slowly";
@@ -49,7 +50,7 @@ internal sealed class SlowTransfer(EpisodeRun run, bool isDiskSlow)
             if (elections % ElectionsPerState == 0)
             {
                 var isReceiving = traffic.ReceivedBytes - bytesBefore > StateBytes / 20;
-                if (elections >= MinElections && !(isReceiving && traffic.ReceivedBytes < TransferWasteCheck.MaxCopies * StateBytes))
+                if (elections >= MinElections && (!isReceiving || traffic.IsWasteful))
                     break;
                 bytesBefore = traffic.ReceivedBytes;
             }
@@ -96,7 +97,7 @@ internal sealed class SlowTransfer(EpisodeRun run, bool isDiskSlow)
             if (isDiskSlow)
                 PassSlowFsync();
             else
-                DeliverSlowly(StateBytes / ElectionsPerState / _c.Profile.Ticks(1));
+                DeliverSlowly(_bytesPerElection / _c.Profile.Ticks(1));
         }
     }
 

@@ -34,11 +34,15 @@ internal sealed partial class Uptime(EpisodeRun run)
 
     private readonly Conductor _c = run.Conductor;
     private readonly long _startNs = run.Conductor.Cluster.ElapsedNs;
+    private readonly KeyExpiryCheck _expiry = new(run.Conductor);
     private int _stepSeconds, _steps;
 
-    private long AgeSeconds => (long)_steps * _stepSeconds;
+    /// <summary>The largest jump so far. It exceeds the step after a wait for a backoff.</summary>
+    private long _jumpSeconds;
 
-    private bool IsExcused => _steps > 0 && (_stepSeconds > SmallStepSeconds || _steps <= ControlSteps);
+    private long AgeSeconds { get; set; }
+
+    private bool IsExcused => _steps > 0 && (_jumpSeconds > SmallStepSeconds || _steps <= ControlSteps);
 
     /// <summary>Whether a failure only makes the search repeat this test with small steps.</summary>
     private bool IsFirstLook => _c.IsSearching && _stepSeconds == SearchStepSeconds;
@@ -61,12 +65,27 @@ internal sealed partial class Uptime(EpisodeRun run)
         node.IsIsolated = true;
         _c.AddToTimeline($"{node} stops, and all connections to it fail.");
         AgeTo(Day + Hour, leaks);
-        leaks.End($"while {node} was down for {Format(AgeSeconds)}");
+        while (leaks.NeedsMoreSamples && !IsOutOfTime)
+        {
+            Step(_stepSeconds);
+            leaks.Sample(_steps);
+        }
+
+        var outageSeconds = AgeSeconds;
+        leaks.End($"while {node} was down for {Format(outageSeconds)}");
+        ShutDownRemoved();
         _c.HealAll();
         Restart(node);
-        _c.AddToTimeline($"{node} is connected again.");
-        CatchUpCheck.Require(_c, _c.Stabilize());
-        Restart(ChangeLeader());
+        if (node.IsPresent)
+            _c.AddToTimeline($"{node} is connected again.");
+        AllowBackoff(node, outageSeconds, () => CatchUpCheck.Require(_c, _c.Stabilize()));
+        var (old, cutOffNs) = (_c.Stabilize(), _c.All.Max(each => each.ClockNs));
+        AllowBackoff(node, outageSeconds, () => old = ChangeLeader());
+        Restart(old);
+
+        // If the election had to wait for a backoff, the old leader has had a long outage too.
+        var cutOffSeconds = (_c.All.Max(each => each.ClockNs) - cutOffNs) / (1000 * MsNs);
+        AllowBackoff(old, cutOffSeconds, () => CatchUpCheck.Require(_c, _c.Stabilize()));
     });
 
     /// <summary>Passes 24.9 and 49.7 days, at which signed and unsigned 32-bit counters of milliseconds overflow.</summary>
@@ -82,18 +101,17 @@ internal sealed partial class Uptime(EpisodeRun run)
     public void RepeatElections() => Run(SmallStepSeconds, () =>
     {
         var (leaks, elections) = (new LeakCheck(_c), 0);
-        for (; elections < LeakCheck.MinSamples || (elections < 4 * LeakCheck.MinSamples && leaks.NeedsMoreSamples); elections++)
+        while (elections < LeakCheck.MinSamples || (leaks.NeedsMoreSamples && !IsOutOfTime))
         {
-            if (elections >= LeakCheck.MinSamples && IsOutOfTime)
-                break;
-            ChangeLeader();
-            leaks.Sample();
+            if (!TryChangeLeader(out _))
+                run.GiveUp("three voters or a leadership transfer, but the cluster has dropped a voter");
+            leaks.Sample(++elections);
         }
 
         // Only now can the nodes close idle connections and threads, so these minutes pass before the last sample.
         AgeTo(ControlSteps * SmallStepSeconds);
         leaks.End($"during {elections} elections");
-        run.Summary = $"the leader changed {elections} times";
+        run.Summary = $"the leader changed {elections} times{(leaks.NeedsMoreSamples ? ", too few to tell growth from a leak" : "")}";
     });
 
     private static string Format(long seconds) => seconds switch
@@ -121,12 +139,15 @@ internal sealed partial class Uptime(EpisodeRun run)
             _c.KnownStalls = [AvailabilityCheck.NoLeader.Id, AvailabilityCheck.StuckLeader.Id]; // This shortens the wait for them.
         _c.Chains.Extend(run.Leader, _c.Others(run.Leader), Chains.Count);
         _c.TryReadAll(run.Leader, _c.Others(run.Leader), [.. _c.Chains.Keys]); // After a warning, no final check reads them.
+        _expiry.NoteWrites();
         try
         {
             script();
+            _expiry.AllowExpiry();
             var gap = FinalChecks.Run(_c, isShort: true);
             RequireRunning();
             SetupFailedException.Require(gap is null, $"in the final checks, {gap}");
+            _expiry.End(Format(AgeSeconds));
             _c.Checks.Complete(Definition);
             run.End(run.Summary ?? $"the cluster reached an age of {Format(AgeSeconds)}, in steps of {Format(_stepSeconds)}");
         }
@@ -146,43 +167,123 @@ internal sealed partial class Uptime(EpisodeRun run)
 
     private void Excuse(string failure)
     {
-        var message = $"after all clocks had advanced by {Format(AgeSeconds)}, in jumps of {Format(_stepSeconds)}, {failure}";
+        var message = $"after all clocks had advanced by {Format(AgeSeconds)}, in jumps of {Format(_jumpSeconds)}, {failure}";
         run.NeedsSmallSteps = IsFirstLook;
         SetupFailedException.Require(!run.NeedsSmallSteps, $"{message}; small steps have not confirmed that");
         _c.Checks.Report(Definition, message);
-        if (_stepSeconds <= SmallStepSeconds)
+        if (_jumpSeconds <= SmallStepSeconds)
             run.GiveUp($"nodes that survive a jump of their clocks by {Format(_stepSeconds)}");
-        run.End($"the cluster failed at an age of {Format(AgeSeconds)}, after jumps of {Format(_stepSeconds)}");
+        run.End($"the cluster failed at an age of {Format(AgeSeconds)}, after jumps of {Format(_jumpSeconds)}");
     }
 
     /// <summary>Ages the running nodes. They must accept a write whenever their age has doubled, and are idle in between.</summary>
     private void AgeTo(long seconds, LeakCheck? leaks = null)
     {
         var sampleEvery = Math.Max(1, (int)(seconds / _stepSeconds / (2 * LeakCheck.MinSamples)));
+        var halfTtl = _c.Abilities.KeyTtlSeconds / 2;
         while (AgeSeconds < seconds)
         {
             if (_stepSeconds > SmallStepSeconds && IsOutOfTime)
                 run.GiveUp($"nodes that handle a jump of their clocks faster: two minutes aged them by only {Format(AgeSeconds)}");
             _c.Awaited = $"the cluster to age by {Format(seconds)}";
-            var hasLeader = Step();
+            var isKeyDue = seconds - AgeSeconds > halfTtl && seconds - AgeSeconds - _stepSeconds <= halfTtl;
+            var hasLeader = Step(_stepSeconds);
             if (_steps % sampleEvery == 0)
-                leaks?.Sample();
-            if (hasLeader && !int.IsPow2(_steps) && AgeSeconds < seconds)
+                leaks?.Sample(_steps);
+            if (hasLeader && !int.IsPow2(_steps) && AgeSeconds < seconds && !isKeyDue)
                 continue;
             _c.IsAtDecisiveStep = true;
             _c.AddToTimeline($"All clocks advance in steps of {Format(_stepSeconds)}, to an age of {Format(AgeSeconds)}.");
-            _c.AwaitWrite(Running);
+            var leader = _c.AwaitWrite(Running);
             RequireRunning();
+            if (!isKeyDue)
+                continue;
+
+            // The first keys will have expired by the end, so the final checks need one that is old but must still exist.
+            _c.TryCommit(leader, [.. Running.Except([leader])]);
+            _expiry.NoteWrites();
         }
     }
 
-    /// <returns>Whether there is a leader afterwards.</returns>
-    private bool Step()
+    /// <summary>Runs actions that need a node which was down. Its peers may wait as long as the outage before they dial it again.</summary>
+    private void AllowBackoff(Member node, long outageSeconds, Action actions)
+    {
+        try
+        {
+            actions();
+        }
+        catch (FindingException stall) when (stall.Symptom is { Harm: Harm.Stall, NamesCause: false } && node.IsPresent)
+        {
+            var (ageBefore, jumpBefore, knownStalls) = (AgeSeconds, _jumpSeconds, _c.KnownStalls);
+            _c.KnownStalls = [.. knownStalls, stall.Symptom.Id];
+            var hasRecovered = SucceedsAfterBackoff(node, outageSeconds, actions);
+            _c.KnownStalls = knownStalls;
+            if (!hasRecovered)
+            {
+                (AgeSeconds, _jumpSeconds) = (ageBefore, jumpBefore);
+                throw;
+            }
+
+            _c.Checks.Report(StallCheck.Definition, $"after {node} had been down for {Format(outageSeconds)}, a stall ended only when "
+                + $"another {Format(AgeSeconds - ageBefore)} had passed, as with a long reconnect backoff");
+        }
+    }
+
+    /// <summary>Ages the cluster in doubling jumps, by the length of the outage or until the node catches up. Then retries.</summary>
+    private bool SucceedsAfterBackoff(Member node, long outageSeconds, Action actions)
     {
         var leader = ClusterActions.LeaderAmong(Running);
-        _steps++;
+        var (term, applied, endSeconds) = (leader?.Term, leader?.Applied, AgeSeconds + outageSeconds);
+        var wasBehind = !(node.Applied >= applied);
+        try
+        {
+            // A new leader may cure a stuck follower. If the old one could reach it, no backoff explains that.
+            var needsSameLeader = wasBehind && leader is not null && SendsHeartbeats(leader, node);
+            for (long seconds = SmallStepSeconds; AgeSeconds < endSeconds && !HasCaughtUp(); seconds *= 2)
+            {
+                Step(seconds);
+                _c.Elapse(Running, 2 * LongestTimeout, HasCaughtUp);
+                if (needsSameLeader && !(leader!.Leads && leader.Term == term))
+                    return false;
+            }
+
+            _c.AddToTimeline($"All clocks advance to an age of {Format(AgeSeconds)}, in case a reconnect backoff explains the stall.");
+            actions();
+            return true;
+        }
+        catch (FindingException again) when (again.Symptom.Harm == Harm.Stall)
+        {
+            return false;
+        }
+
+        bool HasCaughtUp() => wasBehind && node.Applied >= applied;
+    }
+
+    private bool SendsHeartbeats(Member leader, Member node)
+    {
+        for (var tick = 0; tick < _c.Profile.Ticks(1); tick++)
+        {
+            _c.Deliver(Running);
+            if (_c.Tick(leader).Any(burst => burst.To == node.Name))
+                return true;
+        }
+
+        return false;
+    }
+
+    /// <returns>Whether there is a leader afterwards.</returns>
+    private bool Step(long seconds)
+    {
+        var leader = ClusterActions.LeaderAmong(Running);
+        (_steps, AgeSeconds, _jumpSeconds) = (_steps + 1, AgeSeconds + seconds, Math.Max(_jumpSeconds, seconds));
         AllowExits();
-        _c.Jump(_c.All, _stepSeconds * 1000 * MsNs);
+
+        // The jump may end the clients' sessions, and makes each node look dead to its peers for a moment.
+        _c.Clients.AbandonAll();
+        _c.Cluster.CloseIdleClients();
+        foreach (var node in _c.All)
+            node.WasUnreachable = true;
+        _c.Jump(_c.Others(), seconds * 1000 * MsNs);
 
         // The leader's heartbeats arrive before the followers' timers fire, which saves an election in most systems.
         foreach (var node in Running.OrderByDescending(node => node == leader))
@@ -199,31 +300,71 @@ internal sealed partial class Uptime(EpisodeRun run)
 
     private void AllowExits()
     {
-        foreach (var node in _c.All)
+        foreach (var node in _c.Others())
             _c.Cluster.AllowExit(node.Name, IsExcused);
     }
 
     private void RequireRunning()
     {
-        if (IsExcused && _c.All.FirstOrDefault(_c.Processes.HasExited) is { } node)
+        if (IsExcused && _c.Others().FirstOrDefault(_c.Processes.HasExited) is { } node)
             throw new FindingException(Definition.Symptoms.Single(), $"{node} exited");
     }
 
     /// <returns>The old leader, which has caught up with the new one.</returns>
     private Member ChangeLeader()
     {
-        var old = ClusterActions.LeaderAmong(_c.All) ?? _c.Stabilize();
-        _c.Network.Lose([old], _c.All);
-        var successor = _c.AwaitWrite(_c.Others(old));
-        _c.Network.Lose(_c.Others(old), [old]);
-        _c.AddToTimeline($"{old} is cut off, and {successor} acknowledges a write. {old} is then connected again.");
-        _c.Stabilize();
+        TryChangeLeader(out var old);
         return old;
+    }
+
+    /// <returns>False if the cluster has dropped a voter, and the leader of the remaining two stays.</returns>
+    private bool TryChangeLeader(out Member old)
+    {
+        ShutDownRemoved();
+        if (_c.All.Any(node => node.Membership == Membership.Learner))
+            Voters.AwaitReturn(_c);
+        old = ClusterActions.LeaderAmong(_c.All) ?? _c.Stabilize();
+        if (Voters.Among(_c, _c.Others(old)).Length > 1)
+        {
+            _c.Network.Lose([old], _c.All);
+            var successor = _c.TryAwaitWrite(_c.Others(old));
+            _c.Network.Lose(_c.Others(old), [old]);
+            if (successor is not null)
+                _c.AddToTimeline($"{old} is cut off, and {successor} acknowledges a write. {old} is then connected again.");
+            _c.Stabilize();
+            if (successor is not null)
+                return true;
+        }
+
+        var hasChanged = Voters.Among(_c, _c.Others(old)) is [var other, ..] && _c.TryMakeLeader(other);
+        _c.AddToTimeline($"The remaining voters need {old} for a majority. {(hasChanged ? "Another one takes over" : "It still leads")}.");
+        return hasChanged;
+    }
+
+    /// <summary>Shuts down the nodes that the cluster has removed, whose elections would disrupt it (thesis, section 4.2.3).</summary>
+    private void ShutDownRemoved()
+    {
+        if (FindRemoved() is [])
+            return;
+        _c.AwaitWrite(Running); // That commits the removal.
+        foreach (var node in FindRemoved())
+        {
+            _c.AddToTimeline($"The cluster has removed {node}.");
+            node.IsLeaving = true;
+            _c.Cluster.AllowExit(node.Name);
+            _c.Processes.Wipe(node);
+        }
+
+        Member[] FindRemoved()
+        {
+            Voters.Refresh(_c);
+            return Array.FindAll(_c.Others(), node => node.Membership == Membership.Removed);
+        }
     }
 
     private void Restart(Member node)
     {
-        if (run.Start.WorstCrash != CrashLimit.None && _c.Abilities.WhyNoRestart is null)
+        if (run.Start.WorstCrash != CrashLimit.None && _c.Abilities.WhyNoRestart is null && !node.IsWiped)
             run.Restart(node, PowerTail.Metadata);
         AllowExits();
     }

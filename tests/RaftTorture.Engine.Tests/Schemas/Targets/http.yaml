@@ -81,6 +81,7 @@ capture-messages: false
 stdin: empty
 operations: {stop-signal: SIGINT, stop-timeout-seconds: 30, downgrade: true}
 wall-clocks: synchronized
+key-ttl-seconds: 86400
 disk-size-mib: 1024
 liveness-seconds: 60
 expected: {findings: {durable-vote: ticket 17}, gaps: {old-vote: pre-votes}}
