@@ -313,12 +313,12 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
                 _absent ??= operation.Key == Key && expected is Completion.Ok { Value: Value.Nil } ? client.LastAnswer : null;
                 _hasWritten |= operation.F == Functions.Write;
                 _writer = wasOpen ? client.Node : _writer;
-                return new SmokeTestStep(true, $"{what}, through {Route()}", SmokeTestComparison.Words(actual));
+                return Passed();
             }
 
             // A system need not distinguish a failed compare-and-set from other errors. The next read shows whether it wrote.
             if (isOpen && expected is Completion.Fail)
-                return new SmokeTestStep(true, $"{what}, through {Route()}", SmokeTestComparison.Words(actual));
+                return Passed();
             if (actual is Completion.Fail { Error: Completion.Unsupported } unsupported)
                 return new SmokeTestStep(true, $"{what}, through {node}", unsupported.Error);
             if (answer is null || !timeout.IsCancellationRequested)
@@ -355,6 +355,11 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         bool MayBePassingRefusal() =>
             client.LastAnswer is { RuleLine: null } last && !GrpcStatus.IsSuccess(last.Status)
             && Stopwatch.GetElapsedTime(start) < timeLimit / 10;
+
+        SmokeTestStep Passed() => new(true, $"{what}, through {Route()}", SmokeTestComparison.Words(actual))
+        {
+            Answers = client.Node != node && client.ErrorOf(node) is { } error ? [$"{node}: {error}"] : [],
+        };
 
         string Route() => client.Node == node ? node
             : $"{client.Node}, because {node} {(wasOpen || first != node ? "gives an indeterminate response" : "refuses")}";
@@ -399,6 +404,7 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
     /// <summary>Yields a failed step for each described field that cannot be read, and for each node whose status times out.</summary>
     private async IAsyncEnumerable<SmokeTestStep> FieldsAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
+        const string remedy = "correct the field or remove it. If no response has the value in that form, a client program can report it";
         for (var start = Stopwatch.GetTimestamp(); ; await Task.Delay(RetryInterval, cancellation))
         {
             await cluster.TryFieldsAsync(cancellation);
@@ -408,7 +414,7 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         }
 
         foreach (var why in cluster.UnreadableFields)
-            yield return new SmokeTestStep(false, "described field", why) { Remedy = "correct the location of the field, or remove it" };
+            yield return new SmokeTestStep(false, "described field", why) { Remedy = remedy };
         foreach (var node in LateNodes())
             yield return new SmokeTestStep(false, $"status of {node}", cluster.WhyStatusIsLate(node)!);
 

@@ -19,7 +19,10 @@ public sealed record SmokeTestStep(bool IsRight, string What, string Words)
     /// <summary>What the step shows if it has failed.</summary>
     public StepMeaning Meaning { get; init; }
 
-    /// <summary>For a failed read or write: the response of each node when it is queried directly, the leader first.</summary>
+    /// <summary>
+    /// For a failed read or write: the response of each node when it is queried directly, the leader first. For one that another node had
+    /// to serve: the response of the node that did not.
+    /// </summary>
     public IReadOnlyList<string> Answers { get; init; } = [];
 
     /// <summary>The node that has exited; null if none has.</summary>

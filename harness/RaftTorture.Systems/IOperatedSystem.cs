@@ -41,6 +41,12 @@ internal sealed record MembershipBehavior(bool IsForGood, TimeSpan Patience)
     /// <summary>Whether a new member asks to join when it starts. There is no command to add it.</summary>
     public bool JoinsByItself { get; init; }
 
+    /// <summary>Whether a learner becomes a voter without a command.</summary>
+    public bool PromotesByItself { get; init; }
+
+    /// <summary>The signal that makes a member leave the cluster; null if the leader is asked to remove it.</summary>
+    public string? LeaveSignal { get; init; }
+
     /// <summary>Whether a new member's command line must list exactly the current members. Otherwise it lists all nodes.</summary>
     internal bool JoinsWithExactMembers { get; init; }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using RaftTorture.Kv.Api;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
@@ -22,6 +23,7 @@ internal sealed class WorldNode : IWorldNode, IDisposable
     private readonly ISystem _system;
     private readonly IReadOnlyList<NodeEndpoint> _all;
     private readonly IKernel _kernel;
+    private volatile IWorldProcess? _lastAnswering, _lastSilent;
 
     /// <param name="all">The initial members of the cluster, including this node.</param>
     /// <param name="logDirectory">The directory for its log.</param>
@@ -138,6 +140,32 @@ internal sealed class WorldNode : IWorldNode, IDisposable
         process.IsPaused = signal == Signal.Stop;
         await _kernel.AskAsync(new SendSignal(process.Pid, signal), cancellation);
     }
+
+    public async Task<AdminReply> LeaveAsync(Signal signal, bool isTraced, CancellationToken cancellation)
+    {
+        if (Process is not { IsAlive: true } process)
+            return new AdminReply.Refused($"{Id} is down, and cannot get {signal.Name}");
+        if (Stopped.Process == process)
+            return new AdminReply.Ok();
+        (Stopped, process.IsEndExpected) = ((process, signal), true);
+        await _kernel.AskAsync(new SendSignal(process.Pid, signal) { IsTracer = isTraced }, cancellation);
+        return new AdminReply.Ok();
+    }
+
+    /// <summary>Records whether the node answers a status query, which shows that it has served since its start.</summary>
+    public async Task<NodeStatus?> WatchStatusAsync(Task<NodeStatus?> asking)
+    {
+        var (process, wasReady) = (Process, Process == LastReady);
+        var status = await asking;
+        if (status is not null)
+            _lastAnswering = process;
+        else if (wasReady && process is { IsAlive: true })
+            _lastSilent = process;
+        return status;
+    }
+
+    /// <summary>Whether a restarted process looked ready, but answered no status query, unlike an earlier one.</summary>
+    public bool NeverServedAgain(IWorldProcess process) => process == _lastSilent && _lastAnswering is { } last && last != process;
 
     public async Task<bool?> IsStoppedAsync(CancellationToken cancellation) =>
         Process is { } process ? (await _kernel.AskAsync(new LookAtProcess(process.ServerPid), cancellation)).IsStopped : null;

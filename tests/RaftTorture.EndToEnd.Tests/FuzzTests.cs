@@ -42,6 +42,21 @@ public class FuzzTests : SweepFixture
     }
 
     [Test, Slow]
+    public async Task A_node_that_opens_its_port_and_exits_before_it_has_served_failed_to_restart()
+    {
+        var system = TinyRaft(
+            ("PATIENCE = 2.0", "PATIENCE = 2.0\nIS_RESTART = os.path.exists('raft.jsonl')"),
+            ("def do_GET(self):", "def do_GET(self):\n        if IS_RESTART: return setattr(self, 'close_connection', True)"),
+            ("def do_POST(self):", "def do_POST(self):\n        if IS_RESTART: print('fatal: no flags', flush=True), os._exit(3)"));
+        using var run = TortureRun.StartFuzz([], "--system", system, "--episode", "catch-up/behind: power-cut at end");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(1), output + error);
+        Assert.That(Path.Combine(run.RunDirectory, "findings", "no-restart-fatal-no-flags.md"), Does.Exist);
+    }
+
+    [Test, Slow]
     public async Task A_node_that_hangs_at_its_restart_is_a_finding()
     {
         const string start = "        whole = 0\n";

@@ -41,6 +41,19 @@ public class ObstacleTests : SweepFixture
     }
 
     [Test]
+    public async Task Target_check_quotes_a_node_that_refuses_and_keeps_the_logs()
+    {
+        var system = TinyRaft(("(307, \"not the leader\", self.peers[self.leader])", "(503, \"no leader here\", None)"));
+        using var run = TortureRun.StartCheck(system);
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.Zero, output + error);
+        Assert.That(output, Does.Contain("503 no leader here"));
+        Assert.That(Directory.GetFiles(run.Store, "node.log", SearchOption.AllDirectories), Is.Not.Empty);
+    }
+
+    [Test]
     public async Task Target_check_passes_although_one_refusal_matches_no_response_rule()
     {
         const string append = "term, index = self.disk.term, len(self.disk.log)";

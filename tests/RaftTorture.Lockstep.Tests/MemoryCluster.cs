@@ -73,6 +73,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
             CanSnapshot = _system.HasOperator,
             CanTransfer = _system.HasOperator,
             CanChangeMembers = _system.HasOperator,
+            JoinsByItself = _system.JoinsByItself,
+            LeavesByItself = _system.LeavesByItself,
             AddsBeforeStart = _system.AddsOnlyRunningNodes,
             IsOrderGuessed = _system.AddsOnlyRunningNodes,
         };
@@ -413,6 +415,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         if (_system.JoinsOnlyIfListedByAll && _nodes.Values.Any(other => other.Members?.Has(node) is false))
             return "the cluster does not know this member";
         Step(_nodes[node].Start);
+        if (_system.JoinsByItself && Leader is { } leader)
+            Operate(leader.Name, new(Commands.Add, node, Value.Absent));
         return null;
     }
 

@@ -36,7 +36,8 @@ public sealed class RehearsalTests
         var findings = await PlayAsync(new MemoryCluster { Nodes = Three, Refuses = (node, _) => node != "n2" });
 
         Assert.That(findings.Where(step => !step.IsRight), Is.Empty);
-        Assert.That(findings.Select(step => step.What), Has.Member("write, through n2, because n1 refuses"));
+        var write = findings.First(step => step.What == "write, through n2, because n1 refuses");
+        Assert.That(write.Answers, Has.One.StartsWith("n1: failed: "));
     }
 
     [Test, Slow]

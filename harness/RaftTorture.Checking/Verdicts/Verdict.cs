@@ -96,7 +96,7 @@ public sealed record Verdict(string Checker, Validity Validity, string Summary)
 
 /// <summary>A node that exited unexpectedly, or logged a failure.</summary>
 /// <param name="TimeNs">Nanoseconds since the start of the run.</param>
-/// <param name="IsAtStart">Whether it failed during a restart, before it was ready.</param>
+/// <param name="IsAtStart">Whether it failed during a restart, before it had served again.</param>
 internal sealed record NodeFailure(string Node, long TimeNs, bool IsAtStart = false)
 {
     /// <summary>128 + n stands for signal n. Null if it only logged a failure, or if that is not known.</summary>
@@ -124,4 +124,8 @@ internal sealed record NodeFailure(string Node, long TimeNs, bool IsAtStart = fa
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasEnded { get; init; }
+
+    /// <summary>Whether it had passed the readiness check of a restart, but never served. Earlier versions called that a crash.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LookedReady { get; init; }
 }

@@ -134,7 +134,7 @@ public static class TargetCommand
         var logs = new Option<string?>("--logs")
         {
             HelpName = "DIR",
-            Description = "Keep the logs of a failed check in a new folder below DIR. Default: the directory for temporary files.",
+            Description = "Keep the logs of a failure or a remark in a new folder below DIR. Default: the directory for temporary files.",
         };
         var command = new DocumentedCommand("check", "Start a cluster, try each operation and command, and print what is wrong or missing.")
         {
@@ -190,7 +190,7 @@ public static class TargetCommand
         }
         finally
         {
-            if (isRight)
+            if (isRight && !check.HasRemark)
                 Directory.Delete(directory.Value.Path, recursive: true);
             else if (directory.IsValueCreated)
                 output.WriteLine($"The node logs are in {Path.Combine(check.FailedRun ?? directory.Value.Path, "nodes")}.");

@@ -45,6 +45,9 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
     /// <summary>Whether it has printed sections for the target file.</summary>
     public bool HasProposal { get; private set; }
 
+    /// <summary>Whether it has printed a note, or quoted a response with which a node did not serve a request.</summary>
+    public bool HasRemark { get; private set; }
+
     /// <summary>The failures of the system, with paths relative to the directory of the check.</summary>
     public IReadOnlyList<Occurrence> Failures => _occurrences;
 
@@ -130,7 +133,7 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
                 Add(new SmokeTestStep(traces.Validity == Validity.Valid, traces.Checker, traces.Summary) { Meaning = StepMeaning.Doubt });
             var logged = NodeLogs.Read(_directory.Value, plan.Nodes, 0).Take(1);
             if (system is not null && LogsVerdict.Check(system.Checks(plan), logged) is { Validity: Validity.Unknown } silence)
-                print($"note   {silence.Summary}. 'log-patterns' needs node output, so no test can pass");
+                Note($"{silence.Summary}. 'log-patterns' needs node output, so no test can pass");
         }
 
         foreach (var (what, trial) in system is null || WrongSteps.Any() ? [] : ShortRuns(first, system))
@@ -149,7 +152,7 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
             }
 
             foreach (var notice in cluster.Notices)
-                print($"note   {VisibleText.Sentence(notice)}");
+                Note(VisibleText.Sentence(notice));
         }
     }
 
@@ -194,8 +197,15 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
         };
     }
 
+    private void Note(string remark)
+    {
+        HasRemark = true;
+        print($"note   {remark}");
+    }
+
     private void Add(SmokeTestStep step)
     {
+        HasRemark |= step.Answers.Count > 0;
         print($"{(step.IsRight ? ValidationCoverage.PassedStep : "WRONG")}  {step.What}: {VisibleText.Sentence(step.Words)}");
         foreach (var answer in step.Answers)
             print($"         {VisibleText.Of(answer)}");

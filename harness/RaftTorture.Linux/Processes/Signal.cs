@@ -122,6 +122,9 @@ internal static class Signals
 /// </remarks>
 internal sealed record SendSignal(int Pid, Signal Signal) : KernelRequest<EmptyReply>
 {
+    /// <summary>Whether the process is the tracer of lockstep. Only its descendants get the signal then.</summary>
+    public bool IsTracer { get; init; }
+
     protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
         try
@@ -130,7 +133,7 @@ internal sealed record SendSignal(int Pid, Signal Signal) : KernelRequest<EmptyR
                 return Task.FromResult(EmptyReply.It);
 
             // Descendants are listed first, because they get another parent when theirs dies.
-            int[] pids = Signal == Signal.Kill ? [Pid, .. ProcessTree.Descendants(Pid)] : [Pid];
+            int[] pids = IsTracer ? [.. ProcessTree.Descendants(Pid)] : Signal == Signal.Kill ? [Pid, .. ProcessTree.Descendants(Pid)] : [Pid];
             foreach (var pid in pids)
                 StopLock.Send(Signal, Signal.IsGraceful && ProcessTree.IsContainerInit(pid) ? pid : Signals.GroupOf(pid));
             return Task.FromResult(EmptyReply.It);

@@ -240,6 +240,9 @@ internal sealed record LockstepAbilities(
     /// <summary>Whether a new member asks to join when it starts, so that the operator cannot repeat the request.</summary>
     public bool JoinsByItself { get; init; }
 
+    /// <summary>Whether a member asks to leave when it gets a signal, so that the operator cannot repeat the request.</summary>
+    public bool LeavesByItself { get; init; }
+
     /// <summary>False if the target file switches off <c>rising-applied</c>.</summary>
     public bool ChecksApplied { get; init; } = true;
 

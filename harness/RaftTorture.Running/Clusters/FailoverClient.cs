@@ -11,11 +11,15 @@ namespace RaftTorture.Running.Clusters;
 internal sealed class FailoverClient(ICluster cluster, ProcessId process, string first) : IClient
 {
     private readonly Dictionary<string, IClient> _clients = [];
+    private readonly Dictionary<string, Completion> _errors = [];
 
     /// <summary>The node that is asked first: the last one that did not refuse.</summary>
     public string Node { get; private set; } = first;
 
     public RawAnswer? LastAnswer { get; private set; }
+
+    /// <summary>The last refusal or indeterminate response of a node; null if it gave none.</summary>
+    public string? ErrorOf(string node) => _errors.TryGetValue(node, out var error) ? SmokeTestComparison.Words(error) : null;
 
     /// <summary>Makes the next node the one that is tried first.</summary>
     public void MoveOn() => Node = cluster.Nodes.SkipWhile(node => node != Node).Skip(1).FirstOrDefault(cluster.Nodes[0]);
@@ -29,6 +33,8 @@ internal sealed class FailoverClient(ICluster cluster, ProcessId process, string
             if (!_clients.TryGetValue(node, out var client))
                 _clients[node] = client = cluster.OpenClient(process, node);
             var completion = await client.InvokeAsync(operation, deadline);
+            if (completion.IsRefusal || completion is Completion.Unknown)
+                _errors[node] = completion;
 
             // Among refusals, keep the response that no rule of the target file matches, because it is the most informative.
             LastAnswer = refusals.Count > 0 && completion.IsRefusal && LastAnswer is { RuleLine: null } ? LastAnswer : client.LastAnswer;

@@ -64,6 +64,9 @@ internal interface IClusterOperator
     /// <inheritdoc cref="LockstepAbilities.JoinsByItself"/>
     bool JoinsByItself { get; }
 
+    /// <inheritdoc cref="LockstepAbilities.LeavesByItself"/>
+    bool LeavesByItself { get; }
+
     /// <inheritdoc cref="LockstepAbilities.RemovedNodesExit"/>
     bool RemovedNodesExit { get; }
 

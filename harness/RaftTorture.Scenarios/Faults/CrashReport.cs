@@ -65,6 +65,8 @@ internal sealed partial record CrashReport(string Error, string? Place = null)
             ?? (chosen is null or { Sign: Sign.Error } && exitCode is > 0 and var code && !NodeExit.IsCrash(code)
                 ? CrashForms.ReadLastLine(lines, code, chosen?.Index)
                 : null);
+        if (better is null && chosen is not null && report.Place is null)
+            better = report with { Place = ErlangCrash.FindPrintedFunction(lines.Skip(chosen.Index).Take(Near).Select(LoggedError.Start)) };
         return better is null || better == report ? report : better with { Former = report };
     }
 

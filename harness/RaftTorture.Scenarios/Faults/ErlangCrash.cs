@@ -49,6 +49,11 @@ internal static partial class ErlangCrash
         return new($"process crashed: {KindOf(reason)}", place);
     }
 
+    /// <summary>The first function of a stack that the program has printed itself, as RabbitMQ does when its start fails.</summary>
+    public static string? FindPrintedFunction(IEnumerable<string> lines) => lines.Select(line => PrintedFrame().Match(line))
+        .Where(frame => frame.Success && !Runtime().IsMatch(frame.Groups["module"].Value))
+        .Select(frame => $"{frame.Groups["module"].Value}:{frame.Groups["name"].Value}").FirstOrDefault();
+
     private static string ReasonOf(string report) =>
         Head().Match(LoggedError.Start(report)) is var head ? report[(head.Index + head.Length)..].TrimStart(' ', '*') : "";
 
@@ -79,6 +84,9 @@ internal static partial class ErlangCrash
         + @"|\b(?<module>\w+):('-)?(?<name>\w+)(/[^']*')?(/\d+|\(.{0,20000}?\)) \((\S*/)?\k<module>\.erl, line",
         RegexOptions.ExplicitCapture)]
     private static partial Regex Frame();
+
+    [GeneratedRegex(@"\s(?<module>\w+):('?-)?(?<name>\w+)(/\d+-\S*)?/\d+, line \d+$", RegexOptions.ExplicitCapture)]
+    private static partial Regex PrintedFrame();
 
     [GeneratedRegex(
         @"^(erlang|erl_\w+|erts_\w+|prim_\w+|gen|gen_\w+|proc_lib|supervisor|logger\w*|lager\w*|lists|maps|ets|dets|dict|gb_\w+|sets"

@@ -54,7 +54,16 @@ public static partial class LoggedError
     internal static string[] FormerIdsOf(NodeFailure failure)
     {
         var withGaps = IdOf(failure, $" {FormerId.Gap} ");
-        return [.. new[] { failure.FormerId, FormerIdOf(failure), withGaps == IdOf(failure) ? null : withGaps }.OfType<string>()];
+        string?[] ids = [failure.FormerId, FormerIdOf(failure), withGaps == IdOf(failure) ? null : withGaps];
+        return [.. ids.OfType<string>(), .. IdsAsCrash(failure)];
+    }
+
+    /// <summary>The ids that a failed restart had when it counted as a crash.</summary>
+    private static string[] IdsAsCrash(NodeFailure failure)
+    {
+        var crash = failure with { IsAtStart = false, LookedReady = false };
+        crash = crash with { FormerId = failure.FormerId is { } id ? PrefixOf(crash) + id[PrefixOf(failure).Length..] : null };
+        return failure.LookedReady ? [IdOf(crash), .. FormerIdsOf(crash)] : [];
     }
 
     /// <summary>Whether an id has only a signal or an exit code, so that all crashes without a message share it.</summary>

@@ -41,8 +41,12 @@ public static class ProcessesVerdict
 
     private static NodeFailure ToFailure(NodeExit exit, long startNs)
     {
-        var failure =
-            new NodeFailure(exit.Node, Math.Max(0, exit.ClockNs - startNs), exit.IsAtStart) { ExitCode = exit.Code, Log = exit.Log };
+        var failure = new NodeFailure(exit.Node, Math.Max(0, exit.ClockNs - startNs), exit.IsAtStart)
+        {
+            ExitCode = exit.Code,
+            Log = exit.Log,
+            LookedReady = exit.LookedReady,
+        };
         return exit.Crash?.AddTo(failure) ?? failure;
     }
 
@@ -80,6 +84,9 @@ public sealed record NodeExit(string Node, int Code, string Sentence)
 
     /// <summary>Whether it exited on every start, before it was ready. Even a clean exit then counts against the node.</summary>
     public bool IsAtStart { get; init; }
+
+    /// <inheritdoc cref="NodeFailure.LookedReady"/>
+    internal bool LookedReady { get; init; }
 
     /// <summary>
     /// Whether it exited cleanly, or was probably killed by a user or the out-of-memory killer. Neither is evidence against the node.

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Workloads;
@@ -8,7 +9,7 @@ namespace RaftTorture.Scenarios.Nodes;
 /// <summary>
 /// Finds an error that only the stuck nodes of a stalled cluster keep logging. It often names the cause, but never affects the verdict.
 /// </summary>
-internal static class RepeatedError
+internal static partial class RepeatedError
 {
     private const string Fact = "repeated error";
 
@@ -31,13 +32,14 @@ internal static class RepeatedError
             .Where(error => stuck.Length > 0 ? error.Nodes.IsSubsetOf(stuck) : error.Nodes.Count < nodes.Count);
         if (errors.MaxBy(error => error.Lines) is not { } most)
             return part;
-        var sentence = string.Create(
-            CultureInfo.InvariantCulture, $"only {string.Join(", ", most.Nodes)} logged this error, {most.Lines:N0} times: {most.First}");
+        var who = most.Nodes.Count == nodes.Count ? "every node" : $"only {string.Join(", ", most.Nodes)}";
+        var sentence = string.Create(CultureInfo.InvariantCulture, $"{who} logged this error, {most.Lines:N0} times: {most.First}");
         return part with { Summary = $"{part.Summary}; {sentence}", Facts = [.. part.Facts, new(Fact, sentence)] };
     }
 
     /// <summary>
-    /// Groups the errors by their text without times and numbers. Every fault causes lost connections, so those are left out.
+    /// Groups the errors by their text without times and numbers. Every fault causes lost connections, so those are left out,
+    /// like lines that have a level but no message.
     /// </summary>
     private static OrderedDictionary<string, Error>.ValueCollection Count(IEnumerable<LogLine> lines)
     {
@@ -46,7 +48,7 @@ internal static class RepeatedError
         {
             var message = LogPatterns.Shorten(LoggedError.MessageOf(line.Text));
             var key = string.Concat(message.Where(char.IsLetter));
-            if (errors.Count < MaxKinds)
+            if (errors.Count < MaxKinds && !OnlyLevel().IsMatch(key))
                 errors.TryAdd(key, new Error(message));
             if (errors.TryGetValue(key, out var error))
             {
@@ -57,6 +59,9 @@ internal static class RepeatedError
 
         return errors.Values;
     }
+
+    [GeneratedRegex("^(error|exception|fatal|panic|[EF])*$", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    private static partial Regex OnlyLevel();
 
     private sealed record Error(string First)
     {

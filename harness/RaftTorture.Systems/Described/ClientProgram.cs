@@ -200,8 +200,10 @@ internal sealed class RoleQuery(ImmutableArray<string> command, string node, Cli
         else if (!ClientProgramProtocol.IsError(answer))
             Monitor?.RecordIgnoredAnswer($"the answer of {node} to {ClientProgramProtocol.Role} has no known role: '{answer}'");
         if (status is { IsLeader: true } && HasVoters is not null)
-            Monitor?.RecordUntilRead($"'voters=' of {ClientProgramProtocol.Role}", node, HasVoters(status.VotersText), () => answer);
+            Monitor?.RecordUntilRead($"'voters=' of {ClientProgramProtocol.Role}", node, HasVoters(status.VotersText), QuoteVoters);
         return status;
+
+        string QuoteVoters() => status.VotersText is null ? answer : $"{answer}. It must be {MemberListReader.Forms}";
     }
 
     /// <returns>Null if there is no answer in time.</returns>

@@ -10,6 +10,7 @@ using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Masking;
+using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems.Http;
@@ -20,6 +21,8 @@ namespace RaftTorture.Systems.Described;
 /// <summary>A system that a target file describes.</summary>
 internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> moreArguments) : IOperatedSystem, IDisposable
 {
+    private const string NumberForm = "a whole number", TimeForm = "an ISO 8601 time, or a number of seconds or their fractions since 1970";
+
     private static readonly TimeSpan StepInterval = TimeSpan.FromMilliseconds(200), LogDelay = TimeSpan.FromMilliseconds(2);
 
     /// <summary>The timeout for a node's status, readiness, digest and log requests.</summary>
@@ -95,7 +98,10 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
     /// <summary>Creates the system that a target file describes, for one run.</summary>
     public static DescribedSystem Create(TargetFile target, SystemContext context) =>
-        new(target.For(RunOf(context)), context.Plan.NodeArguments);
+        new(target.For(RunOf(context)), context.Plan.NodeArguments)
+        {
+            Members = OperatorCommands.BehaviorOf(target, context.Plan.LivenessSeconds),
+        };
 
     public static IEnumerable<IChecker> CheckersOf(TargetFile target, Plan plan, RunDirectory directory) => ProgramChecker.AllOf(
         target.For(RunOf(new SystemContext(plan) { RunDirectory = Path.GetFullPath(directory.Path) })),
@@ -115,8 +121,10 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     public ImmutableArray<string> Operations =>
     [
         .. target.Operations.Keys
-            .Union(target.Client.IsEmpty ? [] : !target.ClientHasRegisters ? [Functions.Read] : [Functions.Read, Functions.Write])
-            .Union(target.Client.IsEmpty || !target.ClientHasRegisters || target.CasKeys == CasKeySupport.None ? [] : [Functions.Cas])
+            .Union(target.ClientPerformsOperations ? [Functions.Read] : [])
+            .Union(!target.ClientPerformsOperations || !target.ClientHasRegisters ? []
+                : target.CasKeys == CasKeySupport.None ? [Functions.Write]
+                : [Functions.Write, Functions.Cas])
             .Union(target.ClientHasTransactions ? [Functions.Txn] : [])
             .Union(target.ClientDeletes ? [OptionalOperations.Delete] : [])
             .Union(target.DetectsDuplicates ? [OptionalOperations.Resend] : [])
@@ -167,7 +175,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
     public ImmutableArray<string> DataFiles => target.DataFiles;
 
-    public MembershipBehavior Members { get; } = OperatorCommands.BehaviorOf(target);
+    public MembershipBehavior Members { get; private init; } = OperatorCommands.BehaviorOf(target, livenessSeconds: 0);
 
     public TimeSpan MaxEffectDelay => TimeSpan.FromSeconds(10);
 
@@ -322,7 +330,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         }
 
         var time = clock.Read(answer);
-        _monitor.RecordUntilRead("'time' of 'clock'", endpoint.Node, time is not null, answer.Quote);
+        _monitor.RecordUntilRead("'time' of 'clock'", endpoint.Node, time is not null, () => Quote(answer, clock.Time, TimeForm));
         return time;
     }
 
@@ -377,7 +385,8 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     {
         var home = all.Single(endpoint => endpoint.Node == node);
         return Hooks?.OpenClient is { } open ? open(home, all)
-            : target.Client.IsEmpty ? new HttpFormClient(target, home, all) { Process = process, Monitor = _monitor, Space = _space }
+            : !target.ClientPerformsOperations
+                ? new HttpFormClient(target, home, all) { Process = process, Monitor = _monitor, Space = _space }
             : new ClientProgram([.. NodeWords.Fill(target.Client, target, home, all, ("process", $"{process}"))], _clientErrorOutput)
             {
                 Syntaxes = target.WorkloadOperations.Select(each => each.Syntax)
@@ -391,7 +400,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     }
 
     public IClient OpenDirectClient(ProcessId process, string node, IReadOnlyList<NodeEndpoint> all) =>
-        Hooks?.OpenClient is null && target.Client.IsEmpty
+        Hooks?.OpenClient is null && !target.ClientPerformsOperations
             ? new HttpFormClient(target, all.Single(each => each.Node == node), all) { Process = process, MaxRedirects = 0, Space = _space }
             : OpenClient(process, node, all);
 
@@ -452,7 +461,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         Record("term", leader.Term, term is not null);
         var whyNoApplied = Record("applied", leader.Applied, applied is not null)
             ?? (appliedText is not null && applied is null
-                ? DescriptionMonitor.Describe("'applied' of 'leader'", endpoint.Node, answer.Quote())
+                ? DescriptionMonitor.Describe("'applied' of 'leader'", endpoint.Node, Quote(answer, leader.Applied, NumberForm))
                 : null);
         if (isLeader)
             RecordOperatorFields(endpoint, leader, answer);
@@ -464,9 +473,14 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
             LearnersText = leader.Learners?.From(answer),
         };
 
-        string? Record(string name, Extraction? place, bool isRead) =>
-            place is null ? null : _monitor.Record($"'{name}' of 'leader'", endpoint.Node, isRead, isLeader, answer.Quote);
+        string? Record(string name, Extraction? place, bool isRead) => place is null ? null
+            : _monitor.Record($"'{name}' of 'leader'", endpoint.Node, isRead, isLeader, () => Quote(answer, place, NumberForm));
     }
+
+    /// <summary>Quotes the value of an unreadable field with the form that it must have, or the answer if it has no value.</summary>
+    private static string Quote(HttpOutcome.Answered answer, Extraction? place, string form) => place?.From(answer) is { } text
+        ? $"its value is '{LogPatterns.Shorten(text.ReplaceLineEndings(" "))}', but must be {form}"
+        : answer.Quote();
 
     /// <summary>
     /// Records whether the status has the voters, the snapshot and the learners. It may omit the last two while there are none. That is
@@ -486,7 +500,8 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
             var isRead = place.From(answer) is { } text
                 ? isValid(text)
                 : command is not null && (target.Operator.ContainsKey(command) || place.Pointer?.IsNullIn(answer.Body) == true);
-            _monitor.RecordUntilRead($"'{name}' of 'leader'", endpoint.Node, isRead, answer.Quote);
+            var form = name == "snapshot" ? NumberForm : MemberListReader.Forms;
+            _monitor.RecordUntilRead($"'{name}' of 'leader'", endpoint.Node, isRead, () => Quote(answer, place, form));
         }
     }
 

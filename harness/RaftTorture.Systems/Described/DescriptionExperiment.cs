@@ -35,7 +35,7 @@ internal sealed class DescriptionExperiment(ExperimentCluster cluster)
     /// <summary>
     /// Whether an experiment can infer anything. A client program's answers need no rules, so only its status page is left to infer.
     /// </summary>
-    public static bool IsPossible(TargetFile target) => target.Client.IsEmpty
+    public static bool IsPossible(TargetFile target) => !target.ClientPerformsOperations
         ? target.Operations.ContainsKey(Functions.Read) && target.Operations.ContainsKey(Functions.Write)
         : target is { ClientHasRegisters: true, Leader: not null };
 
@@ -53,7 +53,7 @@ internal sealed class DescriptionExperiment(ExperimentCluster cluster)
             await ChangeLeaderAsync();
 
         // A leader may lose its role just before it is cut off.
-        var wasDeposed = _written.Client.IsEmpty && cluster.Supports(FaultKind.Partition)
+        var wasDeposed = !_written.ClientPerformsOperations && cluster.Supports(FaultKind.Partition)
             && await cluster.RepeatAsync(OpenWriteTimeout, DeposeAsync);
         await FindEffectsAsync(from: 0);
         await (_status?.RestartBehindAsync() ?? Task.CompletedTask);
@@ -79,7 +79,7 @@ internal sealed class DescriptionExperiment(ExperimentCluster cluster)
         var ((key, value), all) = (cluster.NewPair(), cluster.All);
         var writes = await Task.WhenAll(all.Select(node => cluster.WriteAsync(node, key, value)));
         var reads = await Task.WhenAll(all.Select(node => cluster.ReadAsync(node, key)));
-        var suspect = !_written.Client.IsEmpty ? "the client program"
+        var suspect = _written.ClientPerformsOperations ? "the client program"
             : _written.Operations[Functions.Write].Grpc is null ? "'request' and 'body' of 'read' and 'write'"
             : "'grpc' and 'body' of 'read' and 'write', and that the port serves gRPC without TLS";
         return
@@ -95,7 +95,7 @@ internal sealed class DescriptionExperiment(ExperimentCluster cluster)
         }
 
         string Quote(HttpOutcome.Answered? answer) =>
-            answer is null ? "nothing" : $"'{(_written.Client.IsEmpty ? answer.Quote() : answer.Body)}'";
+            answer is null ? "nothing" : $"'{(_written.ClientPerformsOperations ? answer.Body : answer.Quote())}'";
     }
 
     /// <returns>The file with this content type on each request that has a body and lacks the header; the same instance if there is

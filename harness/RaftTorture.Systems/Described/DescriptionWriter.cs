@@ -24,7 +24,7 @@ internal static partial class DescriptionWriter
             if (status is null)
                 problems.AddRange(NoRole(samples));
             else if (!inference.IsReadByFile(status) || IsDigestUnread(written, status, samples))
-                yaml.AddRange(LeaderSection(written, status));
+                yaml.AddRange([.. LeaderSection(written, status, inference), .. DigestSection(written, status, samples)]);
             if (status is { NeedlessElections: > 1 and var count })
                 problems.Add($"the leader keeps changing: {count} elections happened while it had a majority. Check the election timeout");
         }
@@ -78,17 +78,26 @@ internal static partial class DescriptionWriter
         .. samples.Take(1).SelectMany(sample => sample.Answers).Select(each => $"{each.Key.Node} answers '{each.Value.Quote()}'"),
     ];
 
-    private static IEnumerable<string> LeaderSection(TargetFile target, ProposedStatus status)
+    private static IEnumerable<string> LeaderSection(TargetFile target, ProposedStatus status, StatusInference inference)
     {
         var request = target.Leader!.Request;
-        var isPlain = (request.Method == HttpMethod.Get || request.Grpc is not null) && request.Body is null;
+        var working = inference.FieldsOfFile(status).Where(field => field.IsRead).ToDictionary(each => each.Name, each => each.Location);
         yield return "leader:";
-        foreach (var line in RequestLines(target, request, asPath: isPlain))
+        foreach (var line in RequestLines(target, request, asPath: IsPlain(request)))
             yield return line;
         yield return $"  when: {Mapping(Fields(status.When))}";
-        foreach (var line in FieldLines(status))
+        foreach (var line in FieldLines(status, working))
             yield return $"  {line}";
-        if (!isPlain || !request.Headers.IsEmpty || status.Digest is [])
+    }
+
+    private static bool IsPlain(OperationForm request) =>
+        (request.Method == HttpMethod.Get || request.Grpc is not null) && request.Body is null;
+
+    private static IEnumerable<string> DigestSection(TargetFile target, ProposedStatus status, IReadOnlyList<StatusSample> samples)
+    {
+        var request = target.Leader!.Request;
+        var hasOwn = target.ClientTellsDigest || (target.Digest is not null && !IsDigestUnread(target, status, samples));
+        if (hasOwn || !IsPlain(request) || !request.Headers.IsEmpty || status.Digest is [])
             yield break;
         var field = request.Grpc is null ? "path" : "grpc";
         yield return status is { Digest: [var digest], Applied: [var applied] } && WhyAppliedIsUnproved(status) is null
@@ -97,13 +106,21 @@ internal static partial class DescriptionWriter
             : $"# 'digest' needs 'applied' and one hash of the state. The hash could be {Choices(status.Digest)}.";
     }
 
-    private static IEnumerable<string> FieldLines(ProposedStatus status) => new[]
+    /// <param name="working">The locations of the file's own fields that can be read, by name. They are kept.</param>
+    private static IEnumerable<string> FieldLines(ProposedStatus status, Dictionary<string, string> working)
     {
-        Field("term", status.Term, "the current term"),
-        Field("applied", status.Applied, "the last applied index", WhyAppliedIsUnproved(status)),
-        Field("snapshot", status.Snapshot, "the last index in a snapshot", status.IsSnapshotSeen ? null : NoSnapshot),
-        Field("voters", status.Voters, "the list of the present voters"),
-    }.OfType<string>();
+        return new[]
+        {
+            Kept("term") ?? Field("term", status.Term, "the current term"),
+            Kept("applied") ?? Field("applied", status.Applied, "the last applied index", WhyAppliedIsUnproved(status)),
+            Kept("snapshot")
+                ?? Field("snapshot", status.Snapshot, "the last index in a snapshot", status.IsSnapshotSeen ? null : NoSnapshot),
+            Kept("voters") ?? Field("voters", status.Voters, "the list of the present voters"),
+            Kept("learners"),
+        }.OfType<string>();
+
+        string? Kept(string name) => working.TryGetValue(name, out var location) ? $"{name}: {Scalar(location)}" : null;
+    }
 
     /// <summary>
     /// Why the applied index is not confirmed; null if it is. Until a snapshot is taken, a count of applied entries equals the applied
@@ -120,7 +137,7 @@ internal static partial class DescriptionWriter
         [] => name is "term" or "applied" ? $"# No field behaved like {meaning}. Expose it as '{name}' to enable more tests." : null,
         [var only] when whyUnproved is null => $"{name}: {Scalar(only)}",
         _ => $"# Add '{name}' with {Choices(locations)}, {(locations is [_] ? "if that" : "whichever")} is {meaning}: "
-            + $"{whyUnproved ?? "they behaved alike"}.",
+            + $"{whyUnproved ?? "the check could not tell these fields apart"}.",
     };
 
     private static string Choices(List<string> locations) => string.Join(" or ", locations.Select(Scalar));

@@ -19,7 +19,8 @@ internal sealed class ExperimentCluster(
     private readonly HashSet<NodeEndpoint> _away = [];
 
     /// <summary>A client program takes one request at a time.</summary>
-    private readonly Dictionary<NodeEndpoint, (IClient Client, SemaphoreSlim Turn)> _programs = target.Client.IsEmpty ? [] : all.Index()
+    private readonly Dictionary<NodeEndpoint, (IClient Client, SemaphoreSlim Turn)> _programs = all.Index()
+        .Where(_ => target.ClientPerformsOperations)
         .ToDictionary(each => each.Item, each => (cluster.OpenClient(new ProcessId(each.Index), each.Item.Node), new SemaphoreSlim(1)));
 
     private int _values;
@@ -135,7 +136,7 @@ internal sealed class ExperimentCluster(
 
     private Task<HttpOutcome.Answered?> SendAsync(string f, NodeEndpoint node, string key, string value, TimeSpan timeout)
     {
-        if (!Target.Client.IsEmpty)
+        if (Target.ClientPerformsOperations)
             return AskProgramAsync(node, new Operation(f, key, f == Functions.Read ? Value.Absent : Value.Of(value)), timeout);
         var words = new Dictionary<string, string>(NodeWords.Of(Target, node, all))
         {

@@ -21,6 +21,9 @@ internal sealed record Extraction(JsonPointer? Pointer, Regex? Match, bool IsBas
     /// <summary>The name of the header that has the text; null if it is in the body.</summary>
     public string? Header { get; init; }
 
+    /// <summary>The location as the target file has it; null if it has none.</summary>
+    public string? Text { get; init; }
+
     /// <inheritdoc cref="From(string)"/>
     /// <remarks>A body that is a single JSON string is unquoted, which is safe because no workload value contains quotes.</remarks>
     public string? From(HttpOutcome.Answered answer) =>

@@ -16,6 +16,8 @@ internal sealed record ReportedMembers(string[] Voters, string[] Learners);
 /// </remarks>
 internal sealed partial class MemberListReader
 {
+    public const string Forms = "the names, numbers or addresses of the nodes, as a JSON list or map, or separated by commas";
+
     private static readonly char[] Separators = [',', ' ', '\t', '\r', '\n'];
 
     private readonly Lock _gate = new();

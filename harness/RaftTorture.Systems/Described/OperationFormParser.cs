@@ -50,7 +50,9 @@ internal sealed class OperationFormParser(TemplateParser words, TargetFile targe
     /// <exception cref="PlanException">A workload is unknown, or lacks an operation.</exception>
     public IEnumerable<(OperationSyntax Syntax, OperationForm? Form)> Workloads(YamlFieldReader root)
     {
-        var hasClient = root.Has("client");
+        var hasRequests = root.Has(Functions.Read)
+            || (root.Find("workloads") is YamlMappingNode workloads && workloads.Children.Values.Any(each => each is YamlMappingNode));
+        var hasClient = root.Has("client") && !hasRequests;
         var described = hasClient && root.Find("workloads") is not YamlMappingNode ? null : root.Fields("workloads");
         string[] known = [.. OperationSyntax.Workloads, .. hasClient ? [RegisterWorkload.Name] : Array.Empty<string>()];
         described?.Only(known);
@@ -322,7 +324,7 @@ internal sealed class OperationFormParser(TemplateParser words, TargetFile targe
     private static Extraction? Where(YamlFieldReader fields, string name, string? decode)
     {
         var isBase64 = decode == "base64";
-        return fields.Text(name) switch
+        var extraction = fields.Text(name) switch
         {
             null when decode is null => null,
             null or Extraction.Body => new Extraction(null, null, isBase64),
@@ -330,6 +332,7 @@ internal sealed class OperationFormParser(TemplateParser words, TargetFile targe
             "" or ['/', ..] => new Extraction(Pointer(fields, name), null, isBase64),
             _ => new Extraction(null, Pattern(fields, name), isBase64),
         };
+        return extraction is null ? null : extraction with { Text = fields.Text(name) };
     }
 
     private static JsonPointer? Pointer(YamlFieldReader fields, string name) =>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using RaftTorture.Kv.Api;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems.Http;
 using YamlDotNet.RepresentationModel;
 
@@ -26,12 +27,18 @@ internal static class OperatorCommands
     /// <summary>The field that holds a command sent as a line to the client program. It allows no other fields.</summary>
     private const string Client = "client";
 
+    /// <summary>The field that holds a signal which makes a member leave. It allows no other fields.</summary>
+    private const string Signal = "signal";
+
+    /// <summary>A short liveness limit must not cut off a change that takes a few seconds by design.</summary>
+    private const double MinPatienceSeconds = 10;
+
     private static readonly string[] Names = [Transfer, Snapshot, Add, MemberChange.Promote, MemberChange.Remove, Join];
 
     /// <summary>The placeholders for the member that a request is about.</summary>
     private static readonly string[] MemberWords = ["member", "member.ip", "member.number", "member.id", "member.index", "member.peer"];
 
-    /// <exception cref="Scenarios.Plans.PlanException">There is no such request, or an unknown placeholder.</exception>
+    /// <exception cref="PlanException">There is no such request, or an unknown placeholder.</exception>
     public static ImmutableSortedDictionary<string, ImmutableArray<Argument>> Read(YamlFieldReader? fields, TemplateParser words) =>
         fields?.Only([.. Names, Removed]).Names.Where(Names.Contains)
             .Select(name => KeyValuePair.Create(name, Parse(fields, name, words)))
@@ -41,7 +48,12 @@ internal static class OperatorCommands
 
     /// <summary>The names of the commands that are lines for the client program.</summary>
     public static ImmutableArray<string> ForClient(YamlFieldReader? fields) =>
-        [.. Names.Where(name => name != Join && fields?.Find(name) is YamlMappingNode && !IsCall(fields, name))];
+        [.. Names.Where(name => name != Join && fields?.Find(name) is YamlMappingNode && fields.Fields(name)!.Has(Client))];
+
+    /// <summary>The signal that is sent to a member in place of <c>remove</c>; null for none.</summary>
+    public static string? LeaveSignal(YamlFieldReader? fields) => fields?.Find(MemberChange.Remove) is YamlMappingNode
+        ? fields.Fields(MemberChange.Remove)!.Choice(Signal, [.. OperationSettings.StopSignals])
+        : null;
 
     /// <summary>Parses the commands that are gRPC calls.</summary>
     public static ImmutableDictionary<string, OperationForm> ParseCalls(YamlFieldReader? fields, OperationFormParser forms) =>
@@ -53,14 +65,16 @@ internal static class OperatorCommands
     /// Guesses how membership changes work. A file only says what a removed member does and whether there is an <c>add</c>; the rest is
     /// detected during the run.
     /// </summary>
-    public static MembershipBehavior BehaviorOf(TargetFile target)
+    public static MembershipBehavior BehaviorOf(TargetFile target, double livenessSeconds)
     {
         var hasAdd = target.Operator.ContainsKey(Add);
-        return new(IsForGood: !target.RemovedMembersRun, TimeSpan.FromSeconds(10))
+        return new(IsForGood: !target.RemovedMembersRun, TimeSpan.FromSeconds(Math.Max(MinPatienceSeconds, livenessSeconds)))
         {
             AddsBeforeStart = hasAdd && !target.RemovedMembersRun,
             IsGuessed = true,
             JoinsByItself = !hasAdd,
+            PromotesByItself = !target.Operator.ContainsKey(MemberChange.Promote),
+            LeaveSignal = target.LeaveSignal,
         };
     }
 
@@ -77,6 +91,8 @@ internal static class OperatorCommands
         var commands when commands.ContainsKey(MemberChange.Remove) && !commands.ContainsKey(Add) && !commands.ContainsKey(Join)
             && target.Join.IsEmpty =>
             $"needs both '{Add}' and '{MemberChange.Remove}', or '{Join}' arguments: a removed member must be able to rejoin",
+        _ when target is { LeaveSignal: not null, RemovedMembersRun: true } =>
+            $"has a '{Signal}' that shuts a member down, so '{Removed}' cannot be 'runs'",
         _ when target.ClientTellsLeader => null, // What a client program reports is known only at run time.
         var commands when commands.ContainsKey(Transfer) && target.Leader is null =>
             "transfer needs a status request under 'leader', so that the new leader can be confirmed",
@@ -104,10 +120,12 @@ internal static class OperatorCommands
         var more = name is Snapshot or Join ? [] : MemberWords;
         if (name == Join || fields.Find(name) is not YamlMappingNode)
             return words.Arguments(fields, name, more);
-        var line = fields.Fields(name)!.Only(Client, "grpc", "port", "headers", "body");
+        var line = fields.Fields(name)!.Only(Client, Signal, "grpc", "port", "headers", "body");
+        if (line.Has(Signal) && (name != MemberChange.Remove || line.Names.Count() > 1))
+            throw line.Refusal(Signal, $"is only for '{MemberChange.Remove}', and cannot be combined with other fields");
         if (line.Has(Client) && line.Names.FirstOrDefault(field => field != Client) is { } other)
             throw line.Refusal(other, $"is for a gRPC call, and cannot be combined with '{Client}'");
-        if (IsCall(fields, name))
+        if (IsCall(fields, name) || line.Has(Signal))
             return [];
         return [new Argument([words.Template(line, Client, line.Demand(Client), more)], IsForEachOther: false)];
     }

@@ -30,16 +30,26 @@ internal sealed partial class StatusInference(TargetFile target, IReadOnlyList<N
     /// <summary>
     /// Whether the file's <c>leader</c> section identifies the same leaders, and can read all its fields from their responses.
     /// </summary>
-    public bool IsReadByFile(ProposedStatus status)
+    public bool IsReadByFile(ProposedStatus status) =>
+        LeadersBy(target.Leader!.When)?.SequenceEqual(status.Leaders) is true && FieldsOfFile(status).All(field => field.IsRead);
+
+    /// <summary>The fields of the file's <c>leader</c> section, and whether each can be read from the leaders' responses.</summary>
+    public IEnumerable<(string Name, string Location, bool IsRead)> FieldsOfFile(ProposedStatus status)
     {
         var form = target.Leader!;
         var answers = _serving.Zip(status.Leaders, (sample, leader) => sample.Answers[leader]).ToList();
-        return LeadersBy(form.When)?.SequenceEqual(status.Leaders) is true
-            && new[] { form.Term, form.Applied }.OfType<Extraction>()
-                .All(place => answers.All(answer => ReportedNumber.Parse(place.From(answer)) is not null))
-            && (form.Voters is null || MemberListReader.NamesNodes(form.Voters.From(answers[0]) ?? "", all, needsAll: false))
-            && (form.Snapshot is null || status.Snapshot is []
-                || samples.SelectMany(sample => sample.Answers.Values).Any(answer => form.Snapshot.From(answer) is not null));
+        (string Name, Extraction? Place, Func<Extraction, bool> IsRead)[] fields =
+        [
+            ("term", form.Term, IsNumber),
+            ("applied", form.Applied, IsNumber),
+            ("snapshot", form.Snapshot, place =>
+                status.Snapshot is [] || samples.SelectMany(sample => sample.Answers.Values).Any(each => place.From(each) is not null)),
+            ("voters", form.Voters, place => MemberListReader.NamesNodes(place.From(answers[0]) ?? "", all, needsAll: false)),
+            ("learners", form.Learners, _ => true),
+        ];
+        return fields.Where(field => field.Place is not null).Select(field => (field.Name, field.Place!.Text!, field.IsRead(field.Place)));
+
+        bool IsNumber(Extraction place) => answers.All(answer => ReportedNumber.Parse(place.From(answer)) is not null);
     }
 
     /// <summary>The conditions that one node meets in each sample, the likeliest first.</summary>

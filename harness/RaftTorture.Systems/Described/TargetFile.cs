@@ -155,6 +155,9 @@ internal sealed record TargetFile
     /// <summary>The admin commands that are gRPC calls, by name. Their entry in <see cref="Operator"/> is empty.</summary>
     public ImmutableDictionary<string, OperationForm> OperatorCalls { get; init; } = ImmutableDictionary<string, OperationForm>.Empty;
 
+    /// <summary>The signal that makes a member leave, in place of a command. Its entry in <see cref="Operator"/> is empty.</summary>
+    public string? LeaveSignal { get; init; }
+
     /// <inheritdoc cref="OperatorCommands.RemovedMembersRun"/>
     public bool RemovedMembersRun { get; init; }
 
@@ -184,8 +187,11 @@ internal sealed record TargetFile
     /// <inheritdoc cref="SystemFactory.DiskSizeMib"/>
     public int DiskSizeMib { get; init; } = SystemFactory.DefaultDiskSizeMib;
 
-    /// <summary>A program that acts as a client, by <see cref="ClientProgramProtocol"/>. If empty, operations are HTTP requests.</summary>
+    /// <summary>A program that acts as a client, by <see cref="ClientProgramProtocol"/>; empty for none.</summary>
     public ImmutableArray<Argument> Client { get; init; } = [];
+
+    /// <summary>Whether the client program performs the operations. If they are requests, it may still report the status.</summary>
+    public bool ClientPerformsOperations => !Client.IsEmpty && Operations.IsEmpty && WorkloadOperations.All(each => each.Form is null);
 
     /// <summary>The keys on which a compare-and-set is possible.</summary>
     public CasKeySupport CasKeys { get; init; }

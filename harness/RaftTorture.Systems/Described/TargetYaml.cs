@@ -95,6 +95,7 @@ internal static class TargetYaml
             Operator = OperatorCommands.Read(fields.Fields("operator"), words),
             OperatorCalls = OperatorCommands.ParseCalls(fields.Fields("operator"), forms),
             ClientCommands = OperatorCommands.ForClient(fields.Fields("operator")),
+            LeaveSignal = OperatorCommands.LeaveSignal(fields.Fields("operator")),
             RemovedMembersRun = OperatorCommands.RemovedMembersRun(fields.Fields("operator")),
             Ready = forms.Ready(fields.Fields("ready")),
             Leader = IsOfClient(fields, "leader") ? null : forms.Leader(fields.Fields("leader")),
@@ -174,7 +175,7 @@ internal static class TargetYaml
         if (target.Operations.GetValueOrDefault(Functions.Cas)?.Uses("revision") == true && !HasReference(read))
             throw fields.Refusal(Functions.Cas, "has {revision}: add 'revision' to each rule of 'read' that has 'then: ok'");
         var hasIds = target.Operations.GetValueOrDefault(Functions.Write) is { } write && write.Uses("process") && write.Uses("request");
-        if (target.DetectsDuplicates && target.Client.IsEmpty && !hasIds)
+        if (target.DetectsDuplicates && !target.ClientPerformsOperations && !hasIds)
             throw fields.Refusal("detects-duplicates", "needs a 'write' that identifies each request by {process} and {request}");
         if (target.Operations.ContainsKey(OptionalOperations.Delete) && !target.Operations.ContainsKey(Functions.Write))
             throw fields.Refusal(Functions.Delete, "also needs a 'write' request");
@@ -315,15 +316,31 @@ internal static class TargetYaml
             throw fields.Refusal("a target file needs a 'command' that starts a node, or an 'image'");
         if (!target.Arguments.IsEmpty && (target.Image is null || !target.Command.IsEmpty))
             throw fields.Refusal("arguments", "requires 'image' and excludes 'command': put a command's arguments into 'command'");
-        if (target.Client.IsEmpty && target.WorkloadOperations.IsEmpty
-            && !(target.Operations.ContainsKey(Functions.Read) && target.Operations.ContainsKey(Functions.Write)))
+        if (target.ClientPerformsOperations)
+            return;
+        var hasRequests = target.WorkloadOperations.Any(each => each.Form is not null)
+            || (target.Operations.ContainsKey(Functions.Read) && target.Operations.ContainsKey(Functions.Write));
+        if (!target.Client.IsEmpty)
+            DemandStatusProgram(fields, target, hasRequests);
+        if (!hasRequests)
             throw fields.Refusal("a target file needs a 'read' and a 'write', or a 'client' program that does them");
-        if (!target.Client.IsEmpty && target.Operations.ContainsKey(OptionalOperations.Delete))
-            throw fields.Refusal(Functions.Delete, "is a request, but the client program does all operations: write 'delete: client'");
-        if (!target.Client.IsEmpty && !target.Operations.IsEmpty)
-            throw fields.Refusal("client", "performs all operations: remove 'read', 'write' and the request of 'cas'");
-        if (target.Client.IsEmpty && target.CasKeys == CasKeySupport.None)
+        if (target.CasKeys == CasKeySupport.None)
             throw fields.Refusal(Functions.Cas, "has 'keys: none', which is only for a 'client' program: remove 'cas' instead");
+    }
+
+    /// <summary>Validates a file that has both requests and a client program, which then performs no operation.</summary>
+    private static void DemandStatusProgram(YamlFieldReader fields, TargetFile target, bool hasRequests)
+    {
+        const string advice = "performs all operations or none";
+        if (!hasRequests && target.Operations.ContainsKey(OptionalOperations.Delete))
+            throw fields.Refusal(Functions.Delete, "is a request, but the client program does all operations: write 'delete: client'");
+        if (!hasRequests)
+            throw fields.Refusal("client", $"{advice}: remove the requests, or describe both 'read' and 'write'");
+        if (target.ClientDeletes || target.ClientHasTransactions)
+            throw fields.Refusal(target.ClientDeletes ? Functions.Delete : Functions.Txn, $"must be a request too: a program {advice}");
+        if (target is { ClientTellsLeader: false, ClientTellsClock: false, ClientTellsDigest: false, ClientReadsLocally: false }
+            && target.ClientCommands.IsEmpty)
+            throw fields.Refusal("client", "is not used, because the operations are requests: remove it or them, or add 'leader: client'");
     }
 
     /// <summary>Values of an example node, used to find out which placeholders exist.</summary>

@@ -12,7 +12,7 @@ namespace RaftTorture.Worlds.Faults;
 internal sealed class AdminRequestRetry
 {
     private static readonly TimeSpan DefaultStallTimeout = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan TotalTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan MinTotalTimeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
     private readonly TimeSpan _stallTimeout;
@@ -43,7 +43,8 @@ internal sealed class AdminRequestRetry
 
     public double ElapsedMs => Stopwatch.GetElapsedTime(_start).TotalMilliseconds;
 
-    private bool HasStalled => Stopwatch.GetElapsedTime(_lastProgress) > _stallTimeout || Stopwatch.GetElapsedTime(_start) > TotalTimeout;
+    private bool HasStalled => Stopwatch.GetElapsedTime(_lastProgress) > _stallTimeout
+        || (Stopwatch.GetElapsedTime(_start) is var elapsed && elapsed > MinTotalTimeout && elapsed > 1.5 * _stallTimeout);
 
     /// <summary>Reports the current state of the request. A state that differs from the last one counts as progress.</summary>
     /// <param name="lack">What is still missing in this state. It appears in the evidence if the request is abandoned.</param>

@@ -53,11 +53,18 @@ internal sealed class MembershipInjector(IReadOnlyDictionary<string, INode> node
             var seen = await ClusterStatus.TakeAsync(nodes.Values, cancellation);
             if (LeaderOf(seen, retry) is not { } leader)
                 return null;
-            retry.ReportProgress((leader.Id, leader.Term, IsMember(leader, node.Id)));
+            var lack = IsMember(leader, node.Id) ? $"{leader.Id} still lists {node.Id}" : "no majority has committed the removal";
+            retry.ReportProgress((leader.Id, leader.Term, IsMember(leader, node.Id)), lack);
             commitAtRemoval = IsMember(leader, node.Id) ? null : commitAtRemoval ?? leader.Commit;
             if (commitAtRemoval is { } commit)
                 return WhenRemoved(node.Id, seen, commit, retry);
             _askedToRemove[node.Id] = before.HighestCommit;
+            if (rules.LeaveSignal is { } signal)
+            {
+                retry.Record(node.Id, signal, await node.LeaveAsync(Signals.Parse(signal), isTraced: false, cancellation));
+                return null;
+            }
+
             if (leader.Id == node.Id && rules.IsGuessed && askedItself.Elapsed > OwnRemovalTime)
             {
                 await DeposeAsync(node, handovers++ == 0 ? seen.Successor : null, retry, cancellation);
@@ -79,6 +86,7 @@ internal sealed class MembershipInjector(IReadOnlyDictionary<string, INode> node
             var seen = await ClusterStatus.TakeAsync(nodes.Values, cancellation);
             if (seen.Majority(member => IsMember(member, node.Id)) is { } majority)
                 return new FaultEffect(true, $"{node.Id} is a member according to {Names(majority)}");
+            retry.ReportProgress(node.Id, $"no majority lists {node.Id} as a member");
             if (LeaderOf(seen, retry) is { } leader && !IsMember(leader, node.Id))
                 await AskAsync(leader.Id, MemberChange.AddLearner, node.Id, retry, cancellation);
             return null;
@@ -153,10 +161,14 @@ internal sealed class MembershipInjector(IReadOnlyDictionary<string, INode> node
     {
         if (LeaderOf(seen, retry) is not { } leader)
             return null;
-        retry.ReportProgress((leader.Id, leader.Term, leader.Learners.Contains(node), leader.Voters.Contains(node), seen.Of(node)?.Applied));
-        if (leader.Learners.Contains(node))
+        var lack = leader.Voters.Contains(node) ? $"no majority lists {node} as a voter"
+            : !leader.Learners.Contains(node) ? $"{leader.Id} does not list {node} as a member"
+            : $"{node} is still a learner{(rules.PromotesByItself ? ", and 'operator' has no 'promote'" : "")}";
+        var advice = rules.IsGuessed ? " (if a new member takes longer, raise 'liveness-seconds')" : "";
+        retry.ReportProgress((leader.Id, leader.Term, lack, seen.Of(node)?.Applied), lack + advice);
+        if (leader.Learners.Contains(node) && !rules.PromotesByItself)
             await AskAsync(leader.Id, MemberChange.Promote, node, retry, cancellation);
-        else if (!leader.Voters.Contains(node) && !rules.JoinsByItself)
+        else if (!IsMember(leader, node) && !rules.JoinsByItself)
             await AskAsync(leader.Id, MemberChange.AddLearner, node, retry, cancellation);
         return null;
     }

@@ -1,4 +1,5 @@
 using RaftTorture.Kv.Api;
+using RaftTorture.Linux.Processes;
 using RaftTorture.Lockstep;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Lockstep;
@@ -13,11 +14,16 @@ internal sealed class ClusterOperator(
 {
     private readonly HashSet<string> _wiped = [];
 
+    /// <summary>Whether the nodes run under the tracer.</summary>
+    public bool IsTraced { get; init; }
+
     public bool AddsBeforeStart => members.AddsBeforeStart;
 
     public bool IsOrderGuessed => members is { IsGuessed: true, JoinsByItself: false };
 
     public bool JoinsByItself => members.JoinsByItself;
+
+    public bool LeavesByItself => members.LeaveSignal is not null;
 
     public bool RemovedNodesExit => members.IsForGood;
 
@@ -28,6 +34,8 @@ internal sealed class ClusterOperator(
         {
             Commands.Transfer => admin.TransferAsync(member, cancellationToken),
             Commands.Snapshot => admin.SnapshotAsync(cancellationToken),
+            Commands.Remove when members.LeaveSignal is { } signal =>
+                nodeOf(member).LeaveAsync(Signals.Parse(signal), IsTraced, cancellationToken),
             _ => admin.ChangeMembersAsync(command, member, cancellationToken),
         });
         return reply switch

@@ -1,3 +1,4 @@
+using RaftTorture.Kv.Api;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Systems;
 
@@ -25,6 +26,11 @@ internal interface INode
 
     /// <summary>Sends a signal to the running process, if there is one, and records its effect on the node.</summary>
     Task SendAsync(Signal signal, CancellationToken cancellation);
+
+    /// <summary>Sends the signal that makes the node leave the cluster. A process gets it once, as a second may end it too soon.</summary>
+    /// <param name="isTraced">Whether the node runs under the tracer, which must not get the signal.</param>
+    Task<AdminReply> LeaveAsync(Signal signal, bool isTraced, CancellationToken cancellation) =>
+        Task.FromResult<AdminReply>(new AdminReply.Refused("this world cannot send signals"));
 
     /// <summary>Whether the kernel reports the process as stopped; null if that is unknown.</summary>
     Task<bool?> IsStoppedAsync(CancellationToken cancellation);

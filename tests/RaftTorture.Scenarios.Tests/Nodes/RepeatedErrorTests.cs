@@ -32,11 +32,20 @@ public class RepeatedErrorTests
         Assert.That(RepeatedError.AddTo(stall, Nodes, Lines(Error, 100, "n2")).Facts, Has.Count.EqualTo(stall.Facts.Count + 1));
     }
 
+    [Test]
+    public void An_error_of_all_nodes_is_not_said_to_be_only_theirs()
+    {
+        var stall = LivenessVerdict.Of(20, isHealed: true, [], Nodes, []);
+
+        Assert.That(RepeatedError.AddTo(stall, Nodes, Lines(Error, 100, Nodes)).Facts[^1].Value, Does.StartWith("every node logged"));
+    }
+
+    [TestCase("2026-01-04 18:16:23.935265+00:00 [error] <0.214.0>", 100)]
     [TestCase(Error, 0)]
     [TestCase(Error, 9)]
     [TestCase("INFO applied entry", 100)]
     [TestCase("ERROR connection refused, attempt", 100)]
-    public void Rare_errors_ordinary_lines_and_lost_connections_are_left_out(string text, int count) =>
+    public void Rare_or_empty_errors_ordinary_lines_and_lost_connections_are_left_out(string text, int count) =>
         Assert.That(RepeatedError.AddTo(Stall, Nodes, Lines(text, count, "n2")), Is.SameAs(Stall));
 
     private static IEnumerable<LogLine> Lines(string text, int count, params string[] nodes) =>

@@ -43,9 +43,18 @@ public sealed class DescribedStatusTests
     public void Numbers_are_read_as_systems_write_them(string text, long? number) =>
         Assert.That(ReportedNumber.Parse(text), Is.EqualTo(number));
 
+    [TestCase("applied", "a whole number")]
+    [TestCase("voters", MemberListReader.Forms)]
+    public async Task A_field_of_the_wrong_form_is_reported_with_its_value_and_the_right_form(string field, string form)
+    {
+        using var system = Describe($"leader: {{path: /status, when: {{json: /leads}}, {field}: /text}}");
+
+        await ObserveAsync(system, """{"leads": true, "text": "[{Suffrage:Voter}]"}""");
+
+        Assert.That(system.UnreadableFields.Single(), Does.Contain("'[{Suffrage:Voter}]'").And.EndWith(form));
+    }
+
     [TestCase("term: /currentTerm", "'term' of 'leader'")]
-    [TestCase("applied: /name", "'applied' of 'leader'")]
-    [TestCase("voters: /name", "'voters' of 'leader'")]
     [TestCase("snapshot: /snap", "'snapshot' of 'leader'")]
     [TestCase("snapshot: /snapshot", null)]
     public async Task A_field_that_a_leader_lacks_is_reported_with_its_response(string field, string? named)

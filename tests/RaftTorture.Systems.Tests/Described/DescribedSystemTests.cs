@@ -213,6 +213,21 @@ public sealed class DescribedSystemTests
             Assert.That(await client.InvokeAsync(new Operation(Functions.Cas, "k", Value.Cas(Value.Absent, Value.Of("a"))), default), Is.EqualTo(new Completion.Fail(Completion.Unsupported)));
     }
 
+    [Test]
+    public async Task A_client_program_beside_requests_performs_no_operation()
+    {
+        using var system = new DescribedSystem(TargetYaml.Parse($"{Least}\nclient: 'false'\nleader: client", "target.yaml"), []);
+        await using var client = system.OpenDirectClient(new ProcessId(0), "n1", [new("n1", IPAddress.Loopback, "/data")]);
+
+        Assert.That(client, Is.TypeOf<HttpFormClient>());
+        Assert.That((string.Join(' ', system.Operations), system.TellsStatus), Is.EqualTo(("read write", true)));
+    }
+
+    [TestCase(3, 10)]
+    [TestCase(70, 70)]
+    public void A_membership_change_may_take_as_long_as_the_liveness_limit(int livenessSeconds, int seconds) => Assert.That(
+        OperatorCommands.BehaviorOf(TargetYaml.Parse(Least, "target.yaml"), livenessSeconds).Patience.TotalSeconds, Is.EqualTo(seconds));
+
     [TestCase("", "read write cas")]
     [TestCase("txn: client", "read write cas txn")]
     public void A_client_program_may_have_transactions(string field, string operations)

@@ -164,6 +164,18 @@ public sealed class InferenceTests
         Does.Contain("# Add 'applied' with /commit or /applied, whichever").And.Not.Contain("applied:"));
 
     [Test]
+    public void A_proposal_keeps_the_fields_of_the_file_that_work()
+    {
+        const string leader = "leader: {path: /status, when: {json: /role, is: leader}, applied: /applied, voters: /role, learners: /new}";
+        var target = TargetYaml.Parse($"{Short}\n{leader}", "short.yaml", mayBeIncomplete: true);
+        var samples = Samples(node => $$"""{"role": "{{node.Role}}", "commit": {{node.Applied}}, "applied": {{node.Applied}} }""");
+
+        var yaml = DescriptionWriter.Propose(target, target, All, Served, samples, wasDeposed: true).Yaml;
+
+        Assert.That(yaml, Does.Contain("  applied: /applied").And.Contain("  learners: /new").And.None.Contains("voters:"));
+    }
+
+    [Test]
     public void A_count_of_applied_entries_is_not_proposed_as_the_applied_index() => Assert.That(
         StatusYaml(node => $$"""{"role": "{{node.Role}}", "applied": {{node.Applies}} }"""),
         Does.Contain("no restarted node was seen to catch up").And.Not.Contain("applied:"));

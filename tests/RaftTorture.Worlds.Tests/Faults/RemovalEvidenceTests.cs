@@ -56,6 +56,42 @@ public sealed class RemovalEvidenceTests
         Assert.That(effect.Evidence, Does.Contain("the members in the status of n1 cannot be read").And.Not.Contain("on remove"));
     }
 
+    [Test]
+    public async Task A_join_that_is_not_confirmed_says_what_is_missing()
+    {
+        var nodes = Three.ToDictionary(id => id, INode (id) => new ScriptedNode(id, () => (Two, 5), () => { }));
+        var injector = new MembershipInjector(nodes, new MembershipBehavior(IsForGood: true, TimeSpan.FromMilliseconds(200)));
+
+        Assert.That((await injector.GrowAsync(nodes["n3"], default)).Evidence, Does.Contain("n1 does not list n3 as a member"));
+    }
+
+    [Test]
+    public async Task A_learner_that_is_promoted_without_a_command_gets_no_request([Values] bool promotesByItself)
+    {
+        var isAsked = false;
+        var nodes = Three.ToDictionary(
+            id => id, INode (id) => new ScriptedNode(id, () => (Two, 5), () => isAsked = true) { Learner = "n3" });
+        var behavior = new MembershipBehavior(IsForGood: true, TimeSpan.FromMilliseconds(200)) { PromotesByItself = promotesByItself };
+
+        await new MembershipInjector(nodes, behavior).GrowAsync(nodes["n3"], default);
+
+        Assert.That(isAsked, Is.EqualTo(!promotesByItself));
+    }
+
+    [Test]
+    public async Task A_signal_goes_to_the_member_that_is_to_leave()
+    {
+        var left = new List<string>();
+        var nodes = Three.ToDictionary(id => id, INode (id) => new ScriptedNode(id, () => left is [] ? (Three, 5) : (Two, 6), () => { })
+        {
+            OnSignal = signal => left.Add($"{id} {signal.Name}"),
+        });
+        var injector = new MembershipInjector(nodes, new MembershipBehavior(IsForGood: true, Hang.Limit) { LeaveSignal = "SIGINT" });
+
+        Assert.That((await injector.ShrinkAsync(nodes["n3"], default)).Confirmed, Is.True);
+        Assert.That(left, Is.EqualTo(["n3 SIGINT"]));
+    }
+
     /// <param name="report">The voters and the commit index of a node, before and after the removal was asked for.</param>
     private static Task<FaultEffect> RemoveAsync(Func<string, bool, (string[] Voters, long Commit)> report, TimeSpan? timeout = null)
     {
@@ -69,6 +105,10 @@ public sealed class RemovalEvidenceTests
     {
         public string Id => id;
 
+        public string? Learner { get; init; }
+
+        public Action<Signal>? OnSignal { get; init; }
+
         public INodeProcess? Process => null;
 
         public bool IsRunning => true;
@@ -81,7 +121,17 @@ public sealed class RemovalEvidenceTests
         {
             var (voters, commit) = report();
             var role = id == "n1" ? "leader" : "follower";
-            return Task.FromResult<NodeStatusDto?>(new(id, Term: 1, role, commit, commit, "n1", Pid: 0) { Voters = voters });
+            return Task.FromResult<NodeStatusDto?>(new(id, Term: 1, role, commit, commit, "n1", Pid: 0)
+            {
+                Voters = voters,
+                Learners = Learner is null ? [] : [Learner],
+            });
+        }
+
+        public Task<AdminReply> LeaveAsync(Signal signal, bool isTraced, CancellationToken cancellation)
+        {
+            OnSignal!(signal);
+            return Task.FromResult<AdminReply>(new AdminReply.Ok());
         }
 
         public Task<AdminReply> ChangeMembersAsync(string change, string node, CancellationToken cancellation)

@@ -186,6 +186,20 @@ public sealed class CrashNameTests
     }
 
     [Test]
+    public void A_failed_boot_of_Erlang_is_named_after_its_first_frame_and_keeps_its_former_id()
+    {
+        const string prefix = "2026-01-04 18:16:23.935265+00:00 [error] <0.209.0> ";
+        string[] report = ["BOOT FAILED", "error:{case_clause,{ok,[]}}", "", "    lists:map/2, line 5", "    kv_flags:read/0, line 1217"];
+        string[] lines = [.. report, .. report.Select(line => prefix + line)];
+        var exit = new NodeExit("n1", 1, "") { Log = lines, Crash = CrashReport.Find(lines, 1), IsAtStart = true, LookedReady = true };
+
+        var failure = ProcessesVerdict.Of([exit]).NodeFailures![0];
+
+        Assert.That(LoggedError.IdOf(failure), Is.EqualTo("no-restart-error-case-clause-ok-in-kv-flags-read"));
+        Assert.That(LoggedError.FormerIdsOf(failure), Does.Contain("crash-error-case-clause-ok"));
+    }
+
+    [Test]
     public void A_node_that_hangs_at_its_restart_gets_an_id_that_ignores_its_log()
     {
         var hang = new NodeFailure("n1", 0, IsAtStart: true) { Log = ["error: no peer"] };

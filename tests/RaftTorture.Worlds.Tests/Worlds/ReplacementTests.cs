@@ -1,3 +1,4 @@
+using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Systems;
@@ -26,6 +27,21 @@ public sealed class ReplacementTests
         Assert.That((File.Exists(data), story.Cluster.Node("n3").Process!.Pid == before), Is.EqualTo((false, false)));
         Assert.That(LastStartOf(story, "n3"), Does.Contain("--join"));
         await story.ApplyAsync(new Fault.Replace("n3").Heal!);
+    }
+
+    [Test, Platform("Linux")]
+    public async Task A_process_gets_the_signal_to_leave_only_once()
+    {
+        await using var story = await WorldStory.StartAsync();
+        var (twice, once) = (story.Cluster.Node("n2"), story.Cluster.Node("n3"));
+
+        await twice.LeaveAsync(Signals.Parse("SIGWINCH"), isTraced: false, default);
+        await twice.LeaveAsync(Signal.Kill, isTraced: false, default);
+        await once.LeaveAsync(Signal.Terminate, isTraced: false, default);
+
+        await once.Process!.Ended.WaitAsync(Hang.Limit);
+        Assert.That(await twice.IsHealthyAsync(default), Is.True);
+        Assert.That(story.Cluster.UnexpectedExits, Is.Empty);
     }
 
     [Test]

@@ -11,4 +11,4 @@ leader: client
 digest: client
 local-read: client
 clock: client
-operator: {transfer: {client: "TRANSFER {member.id}"}}
+operator: {transfer: {client: "TRANSFER {member.id}"}, remove: {signal: SIGINT}, join: []}
