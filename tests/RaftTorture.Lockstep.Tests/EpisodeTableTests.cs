@@ -264,6 +264,30 @@ internal sealed class EpisodeTableTests
         Assert.That(Symptoms.Find(verdict), Is.EqualTo(MemberListCheck.Disagreement), verdict.Summary);
     }
 
+    [TestCase(true, true, false)]
+    [TestCase(true, false, true)]
+    [TestCase(false, true, true)]
+    public void Only_a_system_that_adds_members_by_itself_may_list_a_removed_node_again_and_only_as_a_learner(
+        bool joinsByItself, bool isLearner, bool isFinding)
+    {
+        var system = Operated with { UndoesRemovals = true, JoinsByItself = joinsByItself, ListsRemovedAsLearner = isLearner };
+
+        var (verdict, trial, _) = RunEpisodes(system, "members/remove-fourth", Operated);
+
+        Assert.That(verdict.Validity == Validity.Invalid, Is.EqualTo(isFinding), verdict.Summary);
+        Assert.That(trial.SkippedChecks.Any(each => each.Waiver == Waivers.ChangeMayBeUndone.Id), Is.EqualTo(!isFinding));
+    }
+
+    [Test]
+    public void A_removal_by_a_signal_cannot_be_repeated_and_may_therefore_fail_after_a_fault([Values] bool isSignal)
+    {
+        var system = Operated with { RefusesAfterPowerCut = Commands.Remove, LeavesByItself = isSignal };
+
+        var (verdict, _, _) = RunEpisodes(system, "walk/four: power-cut second +40, remove third +40", Operated);
+
+        Assert.That(verdict.Validity, Is.EqualTo(isSignal ? Validity.Unknown : Validity.Invalid), verdict.Summary);
+    }
+
     [Test]
     public void An_applied_index_that_goes_back_is_found_unless_it_is_the_length_of_the_log()
     {

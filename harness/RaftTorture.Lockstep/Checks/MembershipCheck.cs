@@ -58,7 +58,10 @@ internal sealed class MembershipCheck(Conductor c, MembershipChanges changes)
             if (c.Cluster.AskMembers(leader.Name) is not { } list
                 || changes.Replacements.FirstOrDefault(each => each.IsContradictedBy(list)) is not { } lost)
                 return leader;
-            if (lost.WhyMayBeUndone is { } why)
+
+            // A lost removal restores a voter. A learner was added anew, as by a leader that still knows the node from gossip.
+            var isAddedAgain = c.Abilities.JoinsByItself && lost.Stage <= Stage.Empty && list.Learners.Contains(lost.Node.Name);
+            if ((isAddedAgain ? $"the system adds members by itself, and {lost.Node} is a new learner" : lost.WhyMayBeUndone) is { } why)
                 throw changes.GiveUp(Waivers.ChangeMayBeUndone, why, $"{leader} lists the {list}, which may be right: {why}");
             if (attempt > 2 * LongestTimeout)
             {

@@ -50,7 +50,7 @@ internal sealed class MembershipChanges(Conductor c)
 
     private bool IsOrderUnknown => c.Abilities.IsOrderGuessed && c.Profile.AddsBeforeStart is null;
 
-    private long LimitNs => Math.Max(MaxChangeNs, 20 * c.Profile.ElectionNs);
+    private long LimitNs => Math.Max(Math.Max(MaxChangeNs, c.LivenessNs), 20 * c.Profile.ElectionNs);
 
     /// <summary>The ticks between two status queries after a refusal, because a query costs more than a tick.</summary>
     private int TicksOfRetry => c.Profile.Ticks(0.25);
@@ -196,7 +196,7 @@ internal sealed class MembershipChanges(Conductor c)
         while (replacement.Stage < stage)
         {
             var isBlamed = MustSucceed && c.WasDisturbed && c.Profile.CommandNs.GetValueOrDefault(Commands.Remove) is not null
-                && !(c.Abilities.JoinsByItself && replacement.Stage != Stage.Removing);
+                && !(replacement.Stage == Stage.Removing ? c.Abilities.LeavesByItself : c.Abilities.JoinsByItself);
             var deadline = new Deadline(c) { Symptom = CommandCheck.StuckCommand, MinLimitNs = 2 * LimitNs };
             var startNs = NowNs;
             for (var tick = 1; !TryAdvance(replacement);)
