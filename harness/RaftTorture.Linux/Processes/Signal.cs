@@ -133,7 +133,8 @@ internal sealed record SendSignal(int Pid, Signal Signal) : KernelRequest<EmptyR
                 return Task.FromResult(EmptyReply.It);
 
             // Descendants are listed first, because they get another parent when theirs dies.
-            int[] pids = IsTracer ? [.. ProcessTree.Descendants(Pid)] : Signal == Signal.Kill ? [Pid, .. ProcessTree.Descendants(Pid)] : [Pid];
+            int[] pids = IsTracer ? [.. ProcessTree.Descendants(Pid)]
+                : Signal == Signal.Kill ? [Pid, .. ProcessTree.Descendants(Pid)] : [Pid];
             foreach (var pid in pids)
                 StopLock.Send(Signal, Signal.IsGraceful && ProcessTree.IsContainerInit(pid) ? pid : Signals.GroupOf(pid));
             return Task.FromResult(EmptyReply.It);
