@@ -132,7 +132,7 @@ internal sealed class BaselineReplays(CampaignPlan plan)
             : _baselineRuns == 0 ? new(BaselineStatus.Undecided, $"it was not replayed on the baseline, because {whyStopped}", kind)
             : new(BaselineStatus.Undecided, $"{Counts()}, and then {whyStopped ?? _whyNoPass ?? "its replays came to no result"}", kind);
 
-        private string Counts() =>
-            $"its test failed in {Failures} of {English.Count(_runs, "replay")} on this build, and passed {Passes} on the baseline";
+        private string Counts() => _runs == 0 ? $"its test passed {English.Count(Passes, "replay")} on the baseline"
+            : $"its test failed in {Failures} of {English.Count(_runs, "replay")} on this build, and passed {Passes} on the baseline";
     }
 }
