@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Core;
 using RaftTorture.Checking.Results;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Explanations;
+using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
 
 namespace RaftTorture.Checking.Transactions;

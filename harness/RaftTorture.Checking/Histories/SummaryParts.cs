@@ -1,6 +1,4 @@
-using RaftTorture.Checking.Histories;
-
-namespace RaftTorture.Checking.Checkers;
+namespace RaftTorture.Checking.Histories;
 
 /// <summary>The parts of a verdict's summary that a report shows separately or leaves out. Both sides take them from here.</summary>
 internal static class SummaryParts
