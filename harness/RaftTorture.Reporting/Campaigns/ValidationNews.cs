@@ -85,6 +85,7 @@ public sealed class ValidationNews(ValidationSummary outcome, IReadOnlyList<Tren
     /// <summary>Shortens the list of tests with which a reason may begin, because the cause and the advice come after it.</summary>
     private static string Shorten(string reason) =>
         reason.IndexOf(", because ", StringComparison.Ordinal) is > 0 and var at && reason.Length > MaxReasonLength
+        && !reason[..at].Contains(". ", StringComparison.Ordinal)
             ? VisibleText.Of(reason[..at], MaxReasonLength / 2) + VisibleText.Of(reason[at..], MaxReasonLength / 2)
             : VisibleText.Of(reason, MaxReasonLength);
 
