@@ -10,6 +10,9 @@ public sealed record Baseline(string Version, string? Fingerprint)
     /// <summary>The <see cref="BaselineResult.Kind"/> of each failure that this build was seen to have.</summary>
     public IReadOnlyList<string> Kinds { get; init; } = [];
 
+    /// <summary>The ids whose tests failed on this build too, when each was last seen.</summary>
+    public IReadOnlyList<string> OpenIds { get; init; } = [];
+
     public bool IsSameBuildAs(Baseline? other) => other is not null && (Version, Fingerprint) == (other.Version, other.Fingerprint);
 }
 
@@ -26,7 +29,15 @@ internal sealed class BaselineVerdict(Baseline baseline, ValidationLedger ledger
         [.. ledger.Failures.Select(failure => failure.Baseline).Where(each => each?.Status == BaselineStatus.Open).Select(e => e!.Kind)];
 
     /// <summary>The baseline with what this validation has added to its failures.</summary>
-    public Baseline Next => baseline with { Kinds = [.. baseline.Kinds.Union(_kinds)] };
+    public Baseline Next => baseline with
+    {
+        Kinds = [.. baseline.Kinds.Union(_kinds)],
+        OpenIds =
+        [
+            .. baseline.OpenIds.Where(id => !_failures.Contains(id)),
+            .. _failures.Where(same => same.All(failure => failure.Baseline?.Status == BaselineStatus.Open)).Select(same => same.Key),
+        ],
+    };
 
     public BaselineResult Of(TrialOutcome.Failed failure) => failure.Baseline switch
     {

@@ -13,13 +13,14 @@ internal sealed class ValidationLedger
 
     /// <param name="lines">Every line of the journal in order, including those of cases that were interrupted or repeated.</param>
     /// <param name="shard">The shard, or all of them together, of a validation that is divided; otherwise null.</param>
-    public ValidationLedger(IReadOnlyList<(CampaignCase Case, CaseResult Result)> lines, Shard? shard = null)
+    public ValidationLedger(IReadOnlyList<(CampaignCase Case, CaseResult Result)> lines, Shard? shard = null, Baseline? baseline = null)
     {
         var repeated = lines.GroupBy(each => each.Case.Number).SelectMany(same => same.SkipLast(1)).Select(each => each.Result)
             .ToHashSet(ReferenceEqualityComparer.Instance);
         _ledgers = Enum.GetValues<Method>().ToDictionary(method => method, method => new Ledger(
             lines.Where(each => each.Case.Method == method)
-                .SelectMany(each => EntriesOf(each.Case, each.Result, isLastAttempt: !repeated.Contains(each.Result)))));
+                .SelectMany(each => EntriesOf(each.Case, each.Result, isLastAttempt: !repeated.Contains(each.Result))
+                    .Select(entry => each.Case.Known is null ? entry : AsReplay(entry, baseline)))));
         if (shard is not null)
         {
             _ledgers[Method.Rules] = WithAll(shard.Rules, this[Method.Rules]);
@@ -62,6 +63,18 @@ internal sealed class ValidationLedger
                 .Select(subject => new LedgerEntry(subject, new TrialOutcome.NotTriggered("its shard did not test it"))),
             .. ledger.Entries,
         ]);
+
+    /// <summary>
+    /// The test of a known open bug has already failed on the baseline. Replays have little time, so it need not fail there every night.
+    /// </summary>
+    private static LedgerEntry AsReplay(LedgerEntry entry, Baseline? baseline)
+    {
+        if (entry.Outcome is not TrialOutcome.Failed { Baseline: { Status: BaselineStatus.Undecided } result } failed
+            || baseline?.OpenIds.Contains(failed.Id) is not true)
+            return entry;
+        var open = result with { Status = BaselineStatus.Open, Basis = "its test failed on the baseline in an earlier validation" };
+        return entry with { Outcome = failed with { Baseline = open } };
+    }
 
     private static IEnumerable<LedgerEntry> EntriesOf(CampaignCase each, CaseResult result, bool isLastAttempt)
     {

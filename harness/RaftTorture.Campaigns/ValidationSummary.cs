@@ -10,7 +10,7 @@ public sealed record ValidationSummary : CampaignSummary
     {
         var ended = Cases.Where(each => each.Result is not null).Select(each => (each.Case, Result: each.Result!)).ToList();
         var lines = journal.Results.Join(ended, line => line.Case, each => each.Case.Number, (line, each) => (each.Case, line));
-        Ledger = new([.. lines], plan.Shards is null ? null : shard);
+        Ledger = new([.. lines], plan.Shards is null ? null : shard, plan.Baseline);
         Replays = new(ended);
         Ids = new(Ledger, Known, Replays);
         var results = ended.Where(each => each.Case.Known is null).ToLookup(each => each.Case.Method!.Value, each => each.Result);

@@ -53,6 +53,26 @@ public class BaselineTests : ValidationFixture
         Assert.That((await SearchFindsAsync(("lost-again", BaselineStatus.NotReproduced))).Validity, Is.EqualTo(validity));
     }
 
+    [TestCase(BaselineStatus.Open, BaselineStatus.Undecided, "abc", BaselineStatus.Open)]
+    [TestCase(BaselineStatus.Open, BaselineStatus.Undecided, "rebuilt", BaselineStatus.Undecided)]
+    [TestCase(BaselineStatus.Open, BaselineStatus.Regression, "abc", BaselineStatus.Regression)]
+    [TestCase(BaselineStatus.Regression, BaselineStatus.Undecided, "abc", BaselineStatus.Undecided)]
+    public async Task The_replay_of_an_open_bug_need_not_fail_on_the_same_baseline_again(
+        BaselineStatus first, BaselineStatus replayed, string fingerprint, BaselineStatus status)
+    {
+        var trend = Path.Combine(Folder.FullName, "trend.jsonl");
+        TrendFile.Add(trend, TrendPoint.Of(await SearchFindsAsync(("other", BaselineStatus.Open), ("lost", first)), default), Assert.Fail);
+        Campaign = TrendFile.Continue(trend, PlanOf(10) with { Baseline = new("1.3", fingerprint) });
+        var failed = new TrialOutcome.Failed("lost", Harm.WrongData) { Baseline = new(replayed, "the time was up", Kind) };
+
+        var outcome = await PlayAsync(each => each.Known is null ? null : Found(each) with
+        {
+            Details = new() { Occurrences = [Seen("lost")], Ledger = [new(Ledger.WholeMethod, failed)] },
+        });
+
+        Assert.That(outcome.Findings.Single().Baseline!.Status, Is.EqualTo(status));
+    }
+
     [TestCase(true, Validity.Valid)]
     [TestCase(false, Validity.Unknown)]
     public async Task A_gap_is_excused_only_if_an_open_bug_blocks_it(bool isBlocked, Validity validity)
