@@ -35,7 +35,7 @@ public class UploadTests : SweepFixture
         Assert.That(FilesWith("hunter2", run.Store), Has.Some.EndsWith("a.toml").And.Some.EndsWith("key.pem"));
         Assert.That(FilesWith("\"shared_key\":\"(omitted)\"", upload), Has.Some.EndsWith("moves.jsonl"));
         Assert.That(FilesWith("hunter2", upload), Is.Empty);
-        Assert.That(Files(run.Store).Except(Files(upload)), Has.All.Match("/(shared|data)/|/lock$"));
+        Assert.That(Files(run.Store).Except(Files(upload)), Has.All.Match(@"/(shared|data)/|/(lock|\.raft-torture-files)$"));
     }
 
     [Test]
