@@ -43,6 +43,9 @@ public sealed record CampaignCase(int Number, string World, string System, strin
     [JsonInclude]
     internal IReadOnlyDictionary<string, ActivityMemory>? Memory { get; init; }
 
+    /// <summary>Whether an earlier finding suggests <see cref="Scenarios.Plans.Plan.WriteBack"/> for it.</summary>
+    public bool WritesBack { get; init; }
+
     /// <summary>Whether the case runs a second time, and alone, because its first attempt was inconclusive.</summary>
     public bool IsRepeat { get; init; }
 

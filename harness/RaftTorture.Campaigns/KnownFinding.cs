@@ -101,6 +101,9 @@ public sealed record KnownFinding(string World, string System, string Signature,
     public static string[] FlagsOf(Rule rule, int? trial, params IReadOnlyList<string> after) =>
         ["--rule", rule.Name, .. Flag("--trial", trial), .. after is [] ? [] : (string[])["--after-rule", string.Join(',', after)]];
 
+    /// <summary>Adds the flag for <see cref="Scenarios.Plans.Plan.WriteBack"/> if it is set. It has no value, so it comes last.</summary>
+    internal static string[] WithWriteBack(string[] flags, bool writesBack) => writesBack ? [.. flags, "--write-back"] : flags;
+
     /// <summary>Records how to replay a finding of a campaign, and how often it has failed so far.</summary>
     public static KnownFinding Create(Finding bug, CampaignSummary outcome)
     {
@@ -166,6 +169,7 @@ public sealed record KnownFinding(string World, string System, string Signature,
             AfterRules = [.. flags["--after-rule"].SelectMany(tests => tests.Split(','))],
             RepeatShare = isRetest || IsSaved ? 1 : Validation.RepeatShare,
             SnapshotThreshold = Number("--snapshot-threshold"),
+            WritesBack = flags.Contains("--write-back"),
             Trigger = rule is not null && mayNeedPowerCut ? new(TriggerClass.PowerCut, IsTested: false)
                 : IsSaved || Method == Campaigns.Method.Rules || Trigger is { IsTested: true } ? Trigger : null,
         };

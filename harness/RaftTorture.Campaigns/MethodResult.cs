@@ -100,6 +100,11 @@ public sealed record TestedItem(string Name, Validity Validity, string Why)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyDictionary<string, ClassState>? Classes { get; init; }
 
+    /// <summary>The result of each of the activity's tests of known bugs, by id; null if there is none.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyDictionary<string, KnownBugResult>? KnownBugs { get; init; }
+
     /// <summary>The steps of the activity, from which an interrupted search continues; null if they were not counted.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -50,6 +50,8 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
 
     public ClassCoverage Classes => field ??= FaultClasses.Total;
 
+    public KnownBugCoverage KnownBugs => KnownBugCoverage.Count(Activities.SelectMany(item => item.KnownBugs?.Values ?? []));
+
     /// <summary>The settings of the target file that lockstep has ignored.</summary>
     public IEnumerable<string> Notices => results.SelectMany(same => same).SelectMany(each => each.Details?.Warnings ?? []).Distinct();
 
@@ -80,6 +82,7 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
             Ages = plan.ClassAges?.GetValueOrDefault(id) ?? ActivityMemory.None.Ages,
             Counted = item?.Counted,
             Classes = item?.Classes ?? ActivityMemory.None.Classes,
+            KnownBugs = item?.KnownBugs ?? ActivityMemory.None.KnownBugs,
             HasPassed = ledger[Method.Fuzz].IsDecided(id),
             Inconclusive = [.. ledger[Method.Fuzz].InconclusiveOf(id).Select(entry => entry.Trial)],
         };
@@ -126,16 +129,16 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
         var (pairs, tried) = (same.Max(item => item.Pairs), same.SelectMany(item => item.Tried).Distinct().ToList());
         var combined = same.Sum(item => item.Combined);
         var counts = Count(tried.Count, "distinct fault") + (combined > 0 ? $" and {Count(combined, "random sequence")}" : "");
-        var classes = same.Select(item => item.Classes).Where(each => each is not null).SelectMany(each => each!)
-            .GroupBy(each => each.Key, each => each.Value).ToDictionary(states => states.Key, states => states.Max());
+        var classes = MergeStates(same.Select(item => item.Classes));
         return best with
         {
             Why = pairs > 0 && best.HasPassed ? $"no finding in {counts}" : failedSetup ?? best.Why,
             FailedSetup = failedSetup,
             Combined = combined,
-            Coverage = classes.Count > 0 ? ClassCoverage.Count(classes.Values)
+            Coverage = classes is not null ? ClassCoverage.Count(classes.Values)
                 : same.Select(item => item.Coverage).Where(each => each?.All > 0).MinBy(each => each!.Open),
-            Classes = classes.Count > 0 ? classes : null,
+            Classes = classes,
+            KnownBugs = MergeStates(same.Select(item => item.KnownBugs)),
             Counted = same.Select(item => item.Counted).FirstOrDefault(steps => steps is not null),
             LackedTime = same.All(item => item.LackedTime),
             Accidents = hits.ToDictionary(),
@@ -143,4 +146,9 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
             Tried = tried,
         };
     }
+
+    /// <summary>Keeps the greatest state of each key; returns null if there is none.</summary>
+    private static Dictionary<string, T>? MergeStates<T>(IEnumerable<IReadOnlyDictionary<string, T>?> parts) where T : struct, Enum =>
+        parts.OfType<IReadOnlyDictionary<string, T>>().SelectMany(part => part).GroupBy(each => each.Key, each => each.Value)
+            .ToDictionary(states => states.Key, states => states.Max()) is { Count: > 0 } merged ? merged : null;
 }

@@ -288,7 +288,8 @@ public sealed class ValidationSchedule : ICaseSchedule
             return Coverage.Skipped.Any(e => e.Method == each.Method) ? null
                 : IsSweep(each) ? FitReplays(each) : FitReplayOfRun(each, known);
         var seconds = Validation.TimeLimitSeconds(_plan, each.Method!.Value);
-        each = each with { TimeLimitSeconds = seconds, Part = SoFar.Part };
+        var writesBack = SoFar.Findings.Any(finding => Triggers.SuggestsWriteBack(finding.Example.Id, finding.Trigger?.Classes ?? default));
+        each = each with { TimeLimitSeconds = seconds, Part = SoFar.Part, WritesBack = writesBack };
         return each.Method switch
         {
             Method.Check when _plan.IsRetest && _plan.Known!.Where(e => e.Method == Method.Check).All(SoFar.IsDecided) => null,

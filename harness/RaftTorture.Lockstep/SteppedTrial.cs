@@ -74,10 +74,11 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
         if (IsStandalone && result.IsSetUp && abandoned is not null)
             result = NotSetUp(Ledger.Describe(abandoned));
         var majority = cluster.Abilities.Voters < c.All.Length ? null : (c.QuorumProblem?.Text ?? c.Profile.MajorityProblem);
+        var cutOffStall = _finding is null && CanBlame && c.OpenStall is { } stall ? $"the time was up during a stall: {stall}" : null;
         Result = result with
         {
             HasReachedTest = HasBegun,
-            WhyInconclusive = c.IsCalibrated ? c.WhyInconclusive : null,
+            WhyInconclusive = c.IsCalibrated ? c.WhyInconclusive ?? cutOffStall : null,
             Blockers = [.. blockers.Concat([c.Profile.LeaderProblem, majority]).OfType<string>()],
         };
         KeyValuePair<string, string>[] notes =
@@ -102,7 +103,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
         catch (FindingException finding)
         {
             Conductor.Checks.Suspend();
-            (Conductor.Watcher, _finding) = (null, null);
+            (Conductor.Watcher, Conductor.OpenStall, _finding) = (null, null, null);
             if (finding.FindDoubt?.Invoke() is { } doubt)
             {
                 Situation = NotSetUp(doubt);
@@ -124,7 +125,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
                 _finding = new Verdict(RuleOutcome.Restart, Validity.Invalid, failed.Message) { NodeFailures = hang };
             }
 
-            if (failed.IsAfterPowerCut)
+            if (failed.IsAfterPowerCut && plan.WriteBack)
                 Conductor.Profiler.NoteFailsAfterPowerCut();
         }
     }
@@ -155,6 +156,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
                 Conductor.WhyInconclusive = "after the fault at the first start, the cluster did not commit with exactly a majority";
             measured?.Invoke(Conductor.Profile);
             RunScenario();
+            Conductor.OpenStall = null;
             _finding = new Verdict(LivenessVerdict.Name, Validity.Valid,
                 "the cluster accepted requests again once all traffic was delivered");
         }

@@ -58,7 +58,7 @@ public enum StepMeaning
     /// <summary>A value is read again after the one that has replaced it.</summary>
     ValueCameBack,
 
-    /// <summary>A short run with a workload or a fault from the target file is invalid.</summary>
+    /// <summary>A short run with a workload or a fault from the target file is invalid, or a node has logged a failure.</summary>
     InvalidRun,
 }
 

@@ -22,9 +22,13 @@ internal sealed record WorldClusterOptions
             VerifiesPause = NemesisCatalog.Kinds(plan).Contains(FaultKind.Pause),
             StartStrike = PlannedStrikes.AtStart(plan),
             Latency = LinkLatency.Of(plan),
+            WritesBack = plan.WriteBack,
             IsOperationTest = plan.Operation is not null,
             ServiceTimeout = plan.Operation == OperationTest.SingleNode.Name ? TimeSpan.FromSeconds(plan.LivenessSeconds + 5) : null,
         };
+
+    /// <inheritdoc cref="Plan.WriteBack"/>
+    public bool WritesBack { get; init; }
 
     /// <summary>Each node gets <c>nodes/ID/node.log</c> here.</summary>
     public required string RunDirectory { get; init; }

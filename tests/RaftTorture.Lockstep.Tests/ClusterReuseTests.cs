@@ -104,7 +104,8 @@ internal sealed class ClusterReuseTests
         var verdict = cluster.Run(new RuleTrial(Rule.Find("previous-entry")!, Three, cluster, Plain.Measure()));
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid));
-        Assert.That(cluster.History.Where(each => each.F == "read").DistinctBy(each => each.Node).Count(), Is.EqualTo(leaders));
+        var reads = cluster.History.Where(each => each is { F: "read", Key: not ClientServiceCheck.UnwrittenKey });
+        Assert.That(reads.DistinctBy(each => each.Node).Count(), Is.EqualTo(leaders));
     }
 
     [TestCase("one-vote/0", 0)]

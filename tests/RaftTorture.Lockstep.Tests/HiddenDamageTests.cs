@@ -144,7 +144,7 @@ internal sealed class HiddenDamageTests
 
         MemoryCluster.Sweep(search, _ => system with { KeepsEarlierVote = true }, system.Measure());
 
-        Assert.That(search.Failures.Select(each => (each.Failure.Id, each.Number)), Is.EqualTo([(rule, Rule.EarlierVoteTrial)]));
+        Assert.That(search.Failures.Select(each => (each.Failure.Id, each.Number)), Is.EqualTo([(rule, Rule.TrialsPerRange)]));
     }
 
     [Test]

@@ -54,6 +54,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public int HalfOpenConnections => _connections.Count(connection => connection.ClosedBy.Count == 1);
 
+    private bool IsTimeUp => _system.TimeIsUpAtMs is { } ms && _nodes.Values.Any(node => node.NowMs > ms);
+
     public LockstepAbilities Abilities => field ??=
         new(_system.ReportsRoles, WhyNoRestart: null, _system.CanCutPower ? null : "that needs root",
             _system.OwnsClocks, 300, _system.Voters)
@@ -96,6 +98,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     /// <summary>When a node first answered a request for each key.</summary>
     public Dictionary<string, long> FirstUsedMs { get; } = [];
 
+    public bool WritesBack { get; init; }
+
     public long SleptNs { get; private set; }
 
     public List<string> Story { get; } = [];
@@ -113,7 +117,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         search.HasCostlyStarts = profile.Cost.HasCostlyStarts;
         for (var number = 0; search.Next(elapsedShare) is { } next; number++)
         {
-            var cluster = new MemoryCluster(systemOf(number), next.Plan.Nodes.Length, (ulong)number + 2);
+            var cluster = new MemoryCluster(systemOf(number), next.Plan.Nodes.Length, (ulong)number + 2) { WritesBack = next.Plan.WriteBack };
             var trial = next.Create(cluster, profile);
             var verdict = cluster.Run(trial);
             profile = profile.Merge(profile, trial.Conductor.Profile);
@@ -141,9 +145,14 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         {
             _crash = $"{node} exited";
         }
+        catch (OperationCanceledException) when (IsTimeUp)
+        {
+            // The trial says what it was waiting for.
+        }
 
         var history = ModelCatalog.Create("register").Check(_history, CheckLimits.None).UnknownIfUntested();
-        var processes = ProcessesVerdict.Of(_crash is null ? [] : [new NodeExit("", Code: 1, _crash)]);
+        var isAtStart = _system.FailsAfterPowerCut || _system.LosesFirstStartFile;
+        var processes = ProcessesVerdict.Of(_crash is null ? [] : [new NodeExit("", Code: 1, _crash) { IsAtStart = isAtStart }]);
         return Verdict.Compose("run", [history, .. trial.Finish("in memory"), processes]);
     }
 
@@ -283,6 +292,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     {
         if (command.F == Commands.Transfer && GoesAstray())
             command = command with { Key = _nodes.Keys.Except([node, command.Key]).First() };
+        if (command.F == Commands.Remove && _system.CrashesAtRemovalAsFollower && !_nodes[node].Leads)
+            _nodes[node].Exit();
         var request = new Request(node, command);
         var isRefused = (command.F == _system.RefusesAfterPowerCut && _nodes.Values.Any(each => each.HasLostPower)) || command.F switch
         {
@@ -371,7 +382,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public string? Start(string node, Action tick, StartWatch? watch)
     {
-        if (_hasCutPower && _system.FailsAfterPowerCut)
+        if (_hasCutPower && (_system.FailsAfterPowerCut || (_system.LosesFirstStartFile && !WritesBack)))
             return _crash = $"{node} does not start again: its id is empty";
         if (_hasCutPower && (_system.HangsAfterPowerCut || _system.StartsOnlyWithPeers))
             return $"{_starting = node} did not serve within 20 s";
@@ -380,6 +391,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
             HoldDisk(node, watch?.Hold ?? DiskHold.None);
             _nodes[node].Start();
             watch?.PassCalls();
+            if (_system.JoinsByItself && !_system.ForgetsToJoin)
+                AskToJoin(node);
             return null;
         }
         catch (NodeCrashException crash)
@@ -415,8 +428,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         if (_system.JoinsOnlyIfListedByAll && _nodes.Values.Any(other => other.Members?.Has(node) is false))
             return "the cluster does not know this member";
         Step(_nodes[node].Start);
-        if (_system.JoinsByItself && Leader is { } leader)
-            Operate(leader.Name, new(Commands.Add, node, Value.Absent));
+        if (_system.JoinsByItself && !(_system.LosesJoinAfterFault && PowerCuts.Any()))
+            AskToJoin(node);
         return null;
     }
 
@@ -436,7 +449,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     {
         if (move.Kind == MoveKind.Sentence)
             Story.Add(move.Text!);
-        if (_exits.Count > 0)
+        if (_exits.Count > 0 || IsTimeUp)
             throw new OperationCanceledException();
     }
 
@@ -509,6 +522,12 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
             return;
         _held.Add(new MemoryBurst(connection.Id, node, peer, step: 0) { IsEnd = true });
         Close(connection, node);
+    }
+
+    private void AskToJoin(string node)
+    {
+        if (Leader is { } leader && leader.Members?.Has(node) is false)
+            Operate(leader.Name, new(Commands.Add, node, Value.Absent));
     }
 
     private void Invoke(Request request) => _history.Add(_invocations[request] = new HistoryEvent

@@ -27,6 +27,10 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     private readonly Queue<Batch> _inbox = new();
     private readonly SemaphoreSlim _rests = new(0), _mayFlush = new(0);
     private readonly HashSet<string> _failedPeers = [];
+    private readonly Dictionary<(string Peer, Term Term), int> _failedCalls = [];
+    private readonly List<(Request Read, Request Earlier)> _joinedReads = [];
+    private int _droppedProposals;
+    private bool _hasLostConnectionInFsync;
     private LinkHealth _links = new(members.Length);
     private LogIndex _electedAt;
     private bool _mayCampaign;
@@ -268,10 +272,14 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             State.ReceiveSnapshot(cluster.History.Where(e => e is { F: Functions.Write, Value: Value.Nil }).Select(e => e.Key!));
         if (FindEarlierVote(message) is { } vote)
             cluster.Transmit(this, vote with { Term = message.Term });
+        else if (FindEarlyAcknowledgement(message) is { } acknowledgement)
+            cluster.Transmit(this, acknowledgement);
         else if (!isRefused)
             Handle(new Batch([new Received(message, sender)], []));
         foreach (var each in _forwarded.FindAll(e => !e.AtLeader.IsOpen && e.AtLeader.Node == $"{message.From}").Where(_forwarded.Remove))
             cluster.Complete(each.Write, each.AtLeader.Completion!);
+        foreach (var (read, _) in _joinedReads.FindAll(each => each.Earlier.IsOk).Where(_joinedReads.Remove))
+            cluster.Complete(read, new Completion.Ok(Replica.AppliedValue(read.Operation.Key) is { } own ? Value.Of(own) : Value.Absent));
         while (_opened.TryDequeue(out var opened))
             Ask(opened);
         while (!QueuesWrites && _queuedWrites.TryDequeue(out var write))
@@ -290,6 +298,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     /// <summary>Notes that a connection which this node had opened has closed.</summary>
     public void FailRound(string peer)
     {
+        _failedCalls[(peer, Replica.Term)] = _failedCalls.GetValueOrDefault((peer, Replica.Term)) + 1;
         if (system.ResignsWithoutConnections && IsUp && Leads && _failedPeers.Add(peer) && _failedPeers.Count > (members.Length - 1) / 2)
             RunTimersWhile(() => Leads);
     }
@@ -298,6 +307,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     /// <param name="isMidMessage">Whether a part of a large message has arrived.</param>
     public void LoseConnection(bool isMidMessage)
     {
+        _hasLostConnectionInFsync = _isHanging;
         _busyInTerm = isMidMessage && system.StaysBusyWithSnapshot ? Replica.Term : _busyInTerm;
         foreach (var (write, _, attempt) in _forwarded.ToList().Where(_forwarded.Remove))
         {
@@ -312,7 +322,10 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         (_askedMs, OpenFiles) = (NowMs, OpenFiles + 1);
         var isTooLarge = (operation.Value as Value.Text)?.Content.Length > system.RefusesValuesAbove
             || (request.IsWrite && Replica.LastIndex.Value > system.RefusesWritesAfter);
-        if (_isWedged || isTooLarge || (Name == system.Witness && operation.F != Commands.Transfer))
+        if (IsMistreated(request))
+            return;
+        if (_isWedged || isTooLarge || (request.IsWrite && _droppedProposals >= system.MaxDroppedProposals)
+            || (Name == system.Witness && operation.F != Commands.Transfer))
         {
             cluster.Complete(request, new Completion.Fail("refused"));
             return;
@@ -421,6 +434,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             _votes.Add(vote);
         if (message is Message.VoteReply { IsGranted: true })
             _links.HearLeader(NowMs);
+        if (_failedCalls.GetValueOrDefault(($"{message.To}", Replica.Term)) >= system.MaxFailedCalls && message is Message.AppendEntries sent)
+            message = sent with { Entries = [] };
         if (_failedPeers.Count <= (members.Length - 1) / 2)
             cluster.Transmit(this, message);
     }
@@ -436,6 +451,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         if (!_asked.Remove(requestId, out var asked) || (system.ForgetsRequestsWhenDeposed && !Leads && asked.SinceMs < NowMs))
             return;
         var isRead = asked.Request.Operation.F == Functions.Read;
+        _droppedProposals += asked.Request.IsWrite && answer is not ClientAnswer.Done && !asked.Request.IsOpen ? 1 : 0;
         var writtenMs = cluster.FirstUsedMs.GetValueOrDefault(asked.Request.Operation.Key, NowMs);
         cluster.FirstUsedMs[asked.Request.Operation.Key] = writtenMs;
         Completion completion = answer switch
@@ -448,7 +464,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
                 new Completion.Fail(HistoryEvent.CasMiss, miss.Observed is null ? Value.Absent : Value.Of(miss.Observed)),
             ClientAnswer.Done or ClientAnswer.Accepted => new Completion.Ok(asked.Request.Operation.Value),
             ClientAnswer.Unknown unknown => new Completion.Unknown(unknown.Reason),
-            _ => new Completion.Fail("not the leader"),
+            _ => new Completion.Fail("not the leader") { RedirectedTo = system.Redirects ? $"{Replica.Leader}" : null },
         };
         if (system.ApplyEveryMs > 0 && completion is Completion.Ok && !isRead)
             _unapplied.Add((asked.Request, completion));
@@ -471,6 +487,31 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     void IOutbox.Warn(string sentence)
     {
     }
+
+    /// <summary>Handles a client's request in the wrong way, if the system has such a habit or bug.</summary>
+    private bool IsMistreated(Request request)
+    {
+        if (!request.IsWrite && request.Operation.F != Functions.Read)
+            return false;
+        if (system.MistreatsClientsAfterRestart is var (ms, response) && HasLostPower && Replica.Term == _termAtStart
+            && NowMs - _startedMs < ms)
+        {
+            if (response is not null)
+                cluster.Complete(request, response);
+            return true;
+        }
+
+        var openRead = _asked.Values.Select(each => each.Request).FirstOrDefault(each => each is { IsOpen: true, IsWrite: false });
+        if (!system.SharesReadRounds || request.IsWrite || openRead is null)
+            return system.HoldsRequestsAsFollower && !Leads;
+        _joinedReads.Add((request, openRead));
+        return true;
+    }
+
+    private Message.AppendReply? FindEarlyAcknowledgement(Message message) =>
+        system.AcknowledgesResentEntries && _isHanging && _hasLostConnectionInFsync && message is Message.AppendEntries sent
+            ? new(true, Replica.LastIndex, default, sent.ReadRound) { From = id, To = sent.From, Term = sent.Term }
+            : null;
 
     private Message.VoteReply? FindEarlierVote(Message message) =>
         message is Message.RequestVote { IsPreVote: false } && message.Term == Replica.Term

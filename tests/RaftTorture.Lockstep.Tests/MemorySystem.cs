@@ -4,6 +4,7 @@ using RaftTorture.Raft;
 using RaftTorture.Replica;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Lockstep.Tests;
 
@@ -462,6 +463,42 @@ internal sealed record MemorySystem(string Name)
 
     /// <summary>A watchdog ends a node whose clock jumps by more than this.</summary>
     public int? ExitsAfterPauseMs { get; init; }
+
+    /// <summary>A follower never responds to a client.</summary>
+    public bool HoldsRequestsAsFollower { get; init; }
+
+    /// <summary>A follower names the leader when it refuses a request.</summary>
+    public bool Redirects { get; init; }
+
+    /// <summary>For this long after a restart, or until the term changes, a node responds to clients as given; null for never.</summary>
+    public (long Ms, Completion? Response)? MistreatsClientsAfterRestart { get; init; }
+
+    /// <summary>A bug: a node that <see cref="JoinsByItself"/> does not ask again when it restarts.</summary>
+    public bool ForgetsToJoin { get; init; }
+
+    /// <summary>The request of a node that <see cref="JoinsByItself"/> is lost if a fault has happened before its first start.</summary>
+    public bool LosesJoinAfterFault { get; init; }
+
+    /// <summary>A bug: a follower that is told to remove a member crashes.</summary>
+    public bool CrashesAtRemovalAsFollower { get; init; }
+
+    /// <summary>A bug: during an fsync, a follower acknowledges the entries in its memory if a new connection asks.</summary>
+    public bool AcknowledgesResentEntries { get; init; }
+
+    /// <summary>A bug: a read that arrives while another is open succeeds with that one.</summary>
+    public bool SharesReadRounds { get; init; }
+
+    /// <summary>A bug: after this many lost connections to a peer in one term, a leader sends it only heartbeats.</summary>
+    public int? MaxFailedCalls { get; init; }
+
+    /// <summary>A bug: after this many writes with an unknown outcome, a node refuses all writes.</summary>
+    public int? MaxDroppedProposals { get; init; }
+
+    /// <summary>A bug: a node cannot start after a power cut, unless its disk was synced after its first start.</summary>
+    public bool LosesFirstStartFile { get; init; }
+
+    /// <summary>The time limit ends the trial when a node's clock has reached this time.</summary>
+    public long? TimeIsUpAtMs { get; init; }
 
     /// <summary>What a node uses; null for nothing.</summary>
     public Func<MemoryNode, ResourceSample>? Usage { get; init; }

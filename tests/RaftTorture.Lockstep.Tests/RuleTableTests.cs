@@ -245,7 +245,7 @@ internal sealed class RuleTableTests
 
         var outcome = Test(Rule.Find("durable-vote")!, Plain with { FailsAfterPowerCut = true }, new SystemProfile(), verdicts.Add);
 
-        Assert.That(verdicts.Select(RuleOutcome.IsFailedRestart).Take(2), Is.EqualTo([true, false]));
+        Assert.That(verdicts.Select(RuleOutcome.IsFailedRestart).Take(3), Is.EqualTo([true, true, false]));
         AssertOutcome(outcome, RuleState.Held, "replaced by kill -9");
     }
 

@@ -59,6 +59,7 @@ internal sealed class WaiverTests
             Learned = Commands.Remove,
             Vary = (system, seed) => system with { RemovalPollMs = 11_000 + (100 * seed) },
         },
+        [Waivers.FollowersNeverRespond] = new(Plain with { HoldsRequestsAsFollower = true }),
         [Waivers.NeverLeads] = new(Basic with { Witness = "n3" }),
         [Waivers.NotElected] = new(Basic with { RemovesAfterMs = 1000 }, LongSilence) { Measured = Basic },
         [Waivers.CommandUnreliable] =
@@ -110,7 +111,7 @@ internal sealed class WaiverTests
 
         var abandonable = Waivers.All.Where(waiver => waiver.Abandons).Select(waiver => waiver.Check.Id).Distinct();
         Assert.That(outcomes.OfType<TrialOutcome.Skipped>(), Is.Empty);
-        Assert.That(outcomes.OfType<TrialOutcome.Checked>().Select(each => each.Check), Is.EquivalentTo(abandonable));
+        Assert.That(outcomes.OfType<TrialOutcome.Checked>().Select(each => each.Check), Is.SupersetOf(abandonable));
     }
 
     private sealed record Case(MemorySystem System, string Episode = Undisturbed)

@@ -220,6 +220,10 @@ internal static class PlanOptions
             heading, ["--ext4-defaults"], null,
             "Mount the nodes' disks with ext4's default options instead of commit=300,noauto_da_alloc, so that a power cut loses less.",
             (plan, isDefault) => plan with { Ext4Defaults = isDefault });
+        yield return Of<bool>(
+            heading, ["--write-back"], null,
+            "Sync the nodes' disks once after the first start, so that a file which that start does not fsync hides no other bug.",
+            (plan, writesBack) => plan with { WriteBack = writesBack });
         yield return Of<string>(
             heading, ["--activity"], "NAMES",
             $"In the lockstep world, the activities to fuzz, separated by commas: {Activity.Any}, {string.Join(", ", Activity.Names)}.",

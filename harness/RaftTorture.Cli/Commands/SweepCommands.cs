@@ -56,7 +56,7 @@ public static class SweepCommands
         [
             .. own, ("--system", "The same as SYSTEM."), ("--system-option", null), ("--nodes", null), ("--node-arg", null),
             ("--mutant", null), ("--snapshot-threshold", null), ("--liveness-limit", null), ("--ext4-defaults", null),
-            ("--stop-at-violation", "Stop at the first finding."),
+            ("--write-back", null), ("--stop-at-violation", "Stop at the first finding."),
         ];
         PlanOption[] options = [.. PlanOptions.Create().Where(option => flags.Any(each => each.Flag == option.Option.Name))];
         var seed = new Option<long?>("--seed") { HelpName = "N", Description = $"{seedDescription} Default: 1." };

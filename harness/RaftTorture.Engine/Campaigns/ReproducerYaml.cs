@@ -44,6 +44,7 @@ internal static partial class ReproducerYaml
             ("rule", Text(replay?.Rule?.Name)),
             ("trial", Text(replay?.Trial)),
             ("after-rules", replay is { AfterRules: not [] } ? new YamlSequenceNode(replay.AfterRules.Select(Quoted)) : null),
+            ("write-back", replay is { WritesBack: true } ? Text("true") : null),
             ("plan", finding.Plan is { } plan ? YamlFile.RootOf(plan, finding.Signature) : null),
             ("run", finding is { Method: Method.Run, Plan: null } ? Mapping(
                 ("workload", Text(finding.Workload)), ("nemesis", Text(finding.Nemesis)), ("node-count", Text(finding.Nodes)),
@@ -62,8 +63,10 @@ internal static partial class ReproducerYaml
     public static KnownFinding Parse(string yaml, string file, CampaignPlan plan)
     {
         var fields = new YamlFieldReader(file, "a reproducer", YamlFile.RootOf(yaml, file))
-            .Only(
-                ["id", "title", "trigger", "needs", .. Tests, "steps", "snapshot-threshold", "trial", "after-rules", "seed", "reproduced"]);
+            .Only([
+                "id", "title", "trigger", "needs", .. Tests, "steps", "snapshot-threshold", "trial", "after-rules", "write-back", "seed",
+                "reproduced",
+            ]);
         var id = fields.Demand("id");
         if (!Id().IsMatch(id))
             throw fields.Refusal("id", "must contain only lowercase letters, digits and dashes");
@@ -134,7 +137,7 @@ internal static partial class ReproducerYaml
             : index > 0 && Episode.Parse(text).Activity.IsFirstStart
             ? throw YamlFieldReader.Refusal(file, item, $"'{text}' must come first")
             : text);
-        return [.. KnownFinding.FlagsOf(episodes, fields.Number("snapshot-threshold"))];
+        return WithWriteBack(KnownFinding.FlagsOf(episodes, fields.Number("snapshot-threshold")), fields);
     }
 
     private static KnownFinding WithSteps(KnownFinding finding, YamlFieldReader fields)
@@ -150,8 +153,11 @@ internal static partial class ReproducerYaml
         var (rule, after) = (Rule.Find(fields.Choice("rule", [.. Rule.All.Select(each => each.Name)]))!, fields.Texts("after-rules"));
         if (after.Select(test => RuleTest.WhyNotBefore(test, rule)).FirstOrDefault(why => why is not null) is { } problem)
             throw fields.Refusal("after-rules", $"is invalid: {problem}");
-        return KnownFinding.FlagsOf(rule, fields.Number("trial"), after);
+        return WithWriteBack(KnownFinding.FlagsOf(rule, fields.Number("trial"), after), fields);
     }
+
+    private static string[] WithWriteBack(string[] flags, YamlFieldReader fields) =>
+        KnownFinding.WithWriteBack(flags, fields.Boolean("write-back") is true);
 
     private static string PlanOf(YamlFieldReader fields)
     {

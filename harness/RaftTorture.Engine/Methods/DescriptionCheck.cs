@@ -14,6 +14,7 @@ using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems;
+using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Engine.Methods;
 
@@ -53,6 +54,12 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
 
     /// <summary>The directory of the last short run that was not valid; null if there is none.</summary>
     public string? FailedRun { get; private set; }
+
+    private string Repeat =>
+        template.Program is { } program ? $"{program} target check {RepeatCommand.Quoted(template.Plan.System)}" : template.Repeat;
+
+    private Occurrence CurrentPlace =>
+        Occurrence.At($"step {_steps.Count}", ".", Repeat) with { Report = Path.GetFileName(_directory.Value.Log) };
 
     private bool IsOver => StopsIfUnusable && WrongSteps.Any(step => step.Meaning == StepMeaning.Unusable);
 
@@ -128,12 +135,12 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
             // The world tests only the families that a plan names.
             var nemesis = system?.Title is null ? plan.Nemesis : [.. plan.Nemesis.Union(["snapshot", "transfer", "membership"])];
             var run = template with { Plan = plan with { Nemesis = nemesis }, CreateDirectory = () => _directory.Value };
+            var startNs = NodeLog.ClockNs;
             await run.WithClusterAsync(TestClusterAsync, interrupt);
             if (system?.Trace is { } file && TraceVerdictBuilder.Check(plan, _directory.Value, file) is { } traces)
                 Add(new SmokeTestStep(traces.Validity == Validity.Valid, traces.Checker, traces.Summary) { Meaning = StepMeaning.Doubt });
-            var logged = NodeLogs.Read(_directory.Value, plan.Nodes, 0).Take(1);
-            if (system is not null && LogsVerdict.Check(system.Checks(plan), logged) is { Validity: Validity.Unknown } silence)
-                Note($"{silence.Summary}. 'log-patterns' needs node output, so no test can pass");
+            if (system is not null)
+                CheckLogs(system.Checks(plan), startNs);
         }
 
         foreach (var (what, trial) in system is null || WrongSteps.Any() ? [] : ShortRuns(first, system))
@@ -154,6 +161,19 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
             foreach (var notice in cluster.Notices)
                 Note(VisibleText.Sentence(notice));
         }
+    }
+
+    /// <summary>Finds a thread or a process that has crashed within a node, although the node has passed its steps.</summary>
+    private void CheckLogs(NodeChecks checks, long startNs)
+    {
+        var logs = LogsVerdict.Check(checks, NodeLogs.Read(_directory.Value, template.Plan.Nodes, startNs));
+        if (logs is { Validity: Validity.Unknown })
+            Note($"{logs.Summary}. 'log-patterns' needs node output, so no test can pass");
+        if (logs is not { Validity: Validity.Invalid, NodeFailures: { } failures } || WrongSteps.Any(step => step.Exit is not null))
+            return;
+        Add(new SmokeTestStep(false, logs.Checker, logs.Summary) { Meaning = StepMeaning.InvalidRun });
+        string[] story = ["The nodes go through the steps of `target check`."];
+        _occurrences.AddRange(failures.Select(failure => Occurrences.FromCrash(failure, story, CurrentPlace)));
     }
 
     /// <summary>A run without faults for each workload that the file describes, and one with its own faults and checkers.</summary>
@@ -220,10 +240,7 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
     private Occurrence? OccurrenceOf(SmokeTestStep step)
     {
         const string written = "The cluster acknowledges a write.", restart = "All nodes are killed and restarted with their data.";
-        var repeat = template.Program is { } program
-            ? $"{program} target check {RepeatCommand.Quoted(template.Plan.System)}"
-            : template.Repeat;
-        var place = Occurrence.At($"step {_steps.Count}", ".", repeat) with { Report = Path.GetFileName(_directory.Value.Log) };
+        var place = CurrentPlace;
         string[] answers = step.Answers.Count == 0 ? [] : [$"Queried one by one, the nodes return: {string.Join("; ", step.Answers)}."];
         var finding = $"{Occurrence.FindingLabel}the {step.What}: {step.Words}.";
         return step.Meaning switch

@@ -157,6 +157,7 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
         if (each.Known is { Plan: { } yaml })
             return WithSystem(PlanYaml.Parse(yaml));
         var plan = template with { Seed = each.Seed, World = _run.World, TimeLimitSeconds = each.TimeLimitSeconds!.Value };
+        plan = plan with { WriteBack = each.WritesBack };
         if (each.Tried is not [])
             plan = plan with { DeferredSituations = plan.DeferredSituations ?? [.. each.Tried] };
         if (each.Workload is { } workload)
@@ -172,6 +173,7 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
     {
         var plan = WithSystem(
             new Plan { Seed = each.Seed, World = WorldCatalog.Lockstep, TimeLimitSeconds = each.TimeLimitSeconds!.Value });
+        plan = plan with { WriteBack = each is { WritesBack: true, Method: Method.Rules } }; // The search decides that for each test.
         var rules = each.Known is null ? each.Rules ?? each.Part?.Rules
             : each.Replays.Select(known => known.ToReplay().Rule?.Name).OfType<string>().Distinct();
         return each.Method == Method.Fuzz ? plan with { Activities = [.. each.Part?.Activities ?? [Activity.Any]] }

@@ -20,7 +20,7 @@ internal sealed class FuzzSweep : Sweep
     {
         var isCompose = (Template.System ?? SystemCatalog.Find(Plan))?.ComposeNodes is not null;
         var episodes = new EpisodeSearch(
-            Activity.Select(Replays is null ? Plan.Activities ?? [] : []), Plan.Seed, Case?.Tried, Case?.Memory)
+            Activity.Select(Replays is null ? Plan.Activities ?? [] : []), Plan.Seed, Case?.Tried, Case?.Memory, KnownBugTest.All)
         {
             HasFixedSize = Plan.Nodes.Length > Episode.NodeCount || isCompose,
             WhyNoBystander = Plan.Nodes.Length == Episode.NodeCount && isCompose ? "the Compose file has three nodes" : null,
@@ -99,6 +99,7 @@ internal sealed class FuzzSweep : Sweep
             Pairs = tally.Faults.Length,
             Coverage = CoverageOf([tally]),
             Classes = tally.ClassStates,
+            KnownBugs = tally.KnownBugResults,
             Counted = tally.Counted,
             Combined = tally.Combinations,
             Tried = [.. tally.Tried.Select(fault => $"{tally.Activity}: {fault}")],
@@ -113,7 +114,8 @@ internal sealed class FuzzSweep : Sweep
     private protected override Verdict Conclude(Ledger ledger)
     {
         FuzzRow[] findings = [.. Triage.Findings.Select(RowOf)];
-        var counts = $"{Counts}, {English.Count(findings.Length, "finding")}";
+        var known = KnownBugCoverage.Count(Episodes.Tallies.SelectMany(tally => tally.KnownBugResults?.Values ?? []));
+        var counts = $"{Counts}, {English.Count(findings.Length, "finding")}{(known.All > 0 ? $"; {known}" : "")}";
         var verdict = FuzzRow.Compose(findings, [.. Episodes.Tallies.Select(tally => RowOf(tally, ledger))], counts);
         return Gaps().ToList() is [_, ..] gaps ? verdict with { Facts = [new("untested", string.Join("; ", gaps))] } : verdict;
     }
@@ -122,14 +124,18 @@ internal sealed class FuzzSweep : Sweep
     {
         var (failure, reproducer, (runs, failures)) = (finding.Failure, finding.Reproducer, finding.Repeated);
         var all = AllOf(finding);
-        var plan = Search.PlanOf(reproducer, failure.SnapshotThreshold) with { TimeLimitSeconds = PlanDefaults.TimeLimitSeconds(Plan) };
+        var plan = Search.PlanOf(reproducer, failure.SnapshotThreshold) with
+        {
+            TimeLimitSeconds = PlanDefaults.TimeLimitSeconds(Plan),
+            WriteBack = failure.WritesBack,
+        };
         var place = Occurrence.At($"{reproducer[^1]}", FolderOf(failure.Trial), (Template with { Plan = plan }).Repeat) with
         {
             Id = Triage.IdOf(finding),
             FormerIds = [.. all.SelectMany(each => each.First.Observed.FormerIds).Distinct()],
             Alongside = all.Select(each => each.Companions.Select(Triage.IdOf)).Aggregate(Enumerable.Intersect)
                 .ToList() is [_, ..] ids ? ids : null,
-            ReplayFlags = KnownFinding.FlagsOf(plan.Episodes!.Value, plan.SnapshotThreshold),
+            ReplayFlags = KnownFinding.WithWriteBack(KnownFinding.FlagsOf(plan.Episodes!.Value, plan.SnapshotThreshold), plan.WriteBack),
             ReplaySteps = StepSearch.Describe(reproducer, failure.Steps.TakeLast(reproducer.Length)),
             Rate = runs > 0 ? new(failures, runs) : null,
         };

@@ -85,7 +85,8 @@ internal sealed class RuleSweep : Sweep
         var tally = Search.Tallies.First(tally => tally.Rule == each.Rule);
         var place = Occurrence.At(each.Rule.Name, FolderOf(each.Trial), RepeatOf(each.Rule, each.Trial)) with
         {
-            ReplayFlags = KnownFinding.FlagsOf(each.Rule, each.Number, each.After),
+            ReplayFlags =
+                KnownFinding.WithWriteBack(KnownFinding.FlagsOf(each.Rule, each.Number, each.After), Kept(each.Trial).Plan.WriteBack),
             Rate = new(1, 1 + tally.PassesOf(each.Number)),
         };
         return Occurrences.FromRule(Kept(each.Trial), each, tally.Trigger, place);
@@ -94,7 +95,8 @@ internal sealed class RuleSweep : Sweep
     /// <summary>Returns the command that tests a rule again. For a reused cluster, it also repeats the earlier tests.</summary>
     private string RepeatOf(Rule rule, string trial) => (Template with
     {
-        Plan = Kept(trial).Plan is { AfterRules: not null } reused ? reused : Plan with { Rules = [rule.Name], StopAtViolation = false },
+        Plan = Kept(trial).Plan is { AfterRules: not null } reused ? reused
+            : Plan with { Rules = [rule.Name], StopAtViolation = false, WriteBack = Kept(trial).Plan.WriteBack },
     }).Repeat;
 
     /// <summary>Builds the row of a rule, which shows the timeline of one failure and lists the other failures.</summary>

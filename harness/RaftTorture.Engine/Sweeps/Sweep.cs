@@ -245,12 +245,19 @@ public abstract class Sweep
     }
 
     /// <summary>Follows the orders until the work is done, and stops it at the time limit, which they may move.</summary>
+    /// <remarks>
+    /// The time limit of a validation's rules is only a pause. Their running tests finish, unless the validation itself interrupts them.
+    /// </remarks>
     private async Task SuperviseAsync(Task work, CancellationTokenSource stop)
     {
+        var finishesTests = Case is { Method: Method.Rules, Known: null };
         try
         {
-            while (await Task.WhenAny(work, Task.Delay(TrialAdmission.PollInterval, CancellationToken.None)) != work && ElapsedShare < 1)
+            while (await Task.WhenAny(work, Task.Delay(TrialAdmission.PollInterval, CancellationToken.None)) != work
+                && (finishesTests || ElapsedShare < 1))
+            {
                 FollowOrders();
+            }
         }
         finally
         {

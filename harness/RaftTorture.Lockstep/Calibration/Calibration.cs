@@ -30,6 +30,10 @@ internal static class Calibration
         if (!hasHeartbeats)
             MeasureSteps(c); // A follower that had not joined yet got no heartbeats.
 
+        // This comes before any further election, whose loser may be the node that stops responding.
+        if (c.Abilities.ReportsLeader)
+            c.Profiler.Calibrate(c.Profile with { Responses = ClientServiceCheck.Measure(c) });
+
         var heartbeatNs = c.Profile.HeartbeatNs;
         var elections = ElectionMeasurement.MeasureSome(c);
         var electionNs = Math.Max(elections.Select(each => each.Ns).Order().ElementAt(elections.Length / 2), 2 * heartbeatNs);

@@ -24,6 +24,8 @@ internal sealed class Profiler(SystemProfile known)
 
     public void NoteTransientStates() => Profile = Profile with { HasTransientStates = true };
 
+    public void NoteShowsRoleAfterCommit() => Profile = Profile with { ShowsRoleAfterCommit = true };
+
     public void NoteVotersNeedTime() => Profile = Profile with { VotersNeedTime = true };
 
     public void NoteVoterWait(long ns) => Profile = Profile with { VoterWaitNs = ns };

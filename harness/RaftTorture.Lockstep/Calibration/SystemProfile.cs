@@ -141,6 +141,9 @@ internal sealed record SystemProfile
     /// <summary>Whether the member lists of the nodes differ even in an idle cluster.</summary>
     public bool DoMembersDiffer { get; init; }
 
+    /// <summary>How the nodes respond to clients without faults. It is measured only if they report their roles.</summary>
+    public ClientResponses Responses { get; init; } = new();
+
     /// <summary>Whether followers forward writes; null before that was tried. Only for a system that reports no roles.</summary>
     public bool? FollowersForward { get; init; }
 
@@ -161,7 +164,10 @@ internal sealed record SystemProfile
     /// <summary>The bytes that a node needed to catch up from a snapshot of a tiny state; 0 until that is tested.</summary>
     public long SnapshotBytes { get; init; }
 
-    /// <summary>Whether a node did not start after a power cut. Later trials kill nodes, so that this hides no other finding.</summary>
+    /// <summary>
+    /// Whether a node did not start after a power cut, although the files of its first start were synced. Later trials kill nodes, so that
+    /// this hides no other finding.
+    /// </summary>
     public bool FailsAfterPowerCut { get; init; }
 
     /// <summary>Whether the applied index counts only committed entries, and was never seen to dip. If so, a decrease is a bug.</summary>
@@ -233,6 +239,7 @@ internal sealed record SystemProfile
         HasTerms = HasTerms && after.HasTerms,
         StatusLagNs = Math.Min(StatusLagNs, after.StatusLagNs),
         TermProblem = after.TermProblem == before.TermProblem ? TermProblem : after.TermProblem,
+        ShowsRoleAfterCommit = ShowsRoleAfterCommit || after.ShowsRoleAfterCommit,
         VotersNeedTime = VotersNeedTime || after.VotersNeedTime,
         AppendsOneWriteAtATime = AppendsOneWriteAtATime || after.AppendsOneWriteAtATime,
         VoterWaitNs = after.VoterWaitNs == before.VoterWaitNs ? VoterWaitNs : after.VoterWaitNs,

@@ -28,6 +28,7 @@ internal sealed class ClusterChecks
         CatchUpCheck.Definition,
         DigestCheck.Definition,
         MemberListCheck.Definition,
+        ClientServiceCheck.Definition,
         LeaderReadCheck.Definition,
         CommandCheck.Definition,
         DiskErrorCheck.Definition,

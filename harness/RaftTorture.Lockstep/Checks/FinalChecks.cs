@@ -4,7 +4,8 @@ namespace RaftTorture.Lockstep;
 
 /// <summary>The final checks of a scenario or an episode, in their order.</summary>
 /// <remarks>
-/// No node restarts and no leader is deposed before the followers have caught up, because either would hide a stuck follower.
+/// No node restarts and no leader is deposed before the followers have caught up and served a client, because either would hide a
+/// stuck follower.
 /// </remarks>
 internal static class FinalChecks
 {
@@ -18,10 +19,12 @@ internal static class FinalChecks
     /// <exception cref="FindingException">A check has failed.</exception>
     public static string? Run(Conductor c, bool isShort = false, bool trustsDigests = false)
     {
-        var first = Heal(c);
+        Heal(c);
         var areEqual = DigestCheck.Compare(c);
         MemberListCheck.Compare(c, c.All);
         c.Links.LimitBuffers(null);
+        ClientServiceCheck.Require(c);
+        var first = ClusterActions.LeaderAmong(c.All) ?? c.Stabilize();
         if (isShort)
             first = AvailabilityCheck.RequireWithLeader(c, first, c.All);
         else if (c.QuorumProblem is null)
@@ -39,8 +42,7 @@ internal static class FinalChecks
         return gap;
     }
 
-    /// <returns>The leader.</returns>
-    private static Member Heal(Conductor c)
+    private static void Heal(Conductor c)
     {
         c.Record(new LockstepMove(MoveKind.Audit));
         c.AddToTimeline("All traffic is delivered again.");
@@ -50,6 +52,7 @@ internal static class FinalChecks
             c.Stabilize();
         c.Checks.Publish(new ClusterEvent.CaughtUp());
         c.Clients.AbandonAll();
-        return ClusterActions.LeaderAmong(c.All) ?? c.Stabilize();
+        if (ClusterActions.LeaderAmong(c.All) is null)
+            c.Stabilize();
     }
 }

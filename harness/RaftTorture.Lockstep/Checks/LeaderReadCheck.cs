@@ -81,7 +81,11 @@ internal static class LeaderReadCheck
             }
 
             if (read.Completion is not Completion.Ok ok)
+            {
+                ClientServiceCheck.Require(c); // A leader that never answers any read again is a finding.
                 return c.WhyInconclusive = $"{leader} did not answer a read of {key}{Clients.ErrorOf(read)}";
+            }
+
             values.Add(ok.Value);
         }
 

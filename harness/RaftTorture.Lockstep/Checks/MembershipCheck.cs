@@ -7,8 +7,9 @@ namespace RaftTorture.Lockstep;
 internal sealed class MembershipCheck(Conductor c, MembershipChanges changes)
 {
     /// <summary>Checks the current configuration, without requesting any further change.</summary>
+    /// <param name="isolatesLearner">Whether to run the <see cref="LearnerCheck"/> too, which takes several elections.</param>
     /// <exception cref="FindingException">A committed change is lost, or a majority accepts no write.</exception>
-    public void Run()
+    public void Run(bool isolatesLearner = false)
     {
         RequireKept();
         foreach (var each in changes.Open.Where(each => each.Stage == Stage.Removing).ToList())
@@ -38,7 +39,14 @@ internal sealed class MembershipCheck(Conductor c, MembershipChanges changes)
         leader = AvailabilityCheck.RequireWithLeader(c, leader, voters, change);
         leader = AvailabilityCheck.RequireWithoutLeader(c, leader, voters, change);
         AvailabilityCheck.RequireWithLeader(c, leader, voters, change);
-        RequireKept();
+        leader = RequireKept();
+        var learner = list.Learners.Select(c.Named).FirstOrDefault(node => node.IsPresent);
+        var isUnchanged = c.Cluster.AskMembers(leader.Name)?.Voters.SequenceEqual(list.Voters) is true;
+        if (isolatesLearner && learner is not null && voters.Length > 1 && isUnchanged && QuorumCheck.IsOn(c))
+        {
+            new LearnerCheck(c, leader, learner, list, change).Run();
+            RequireKept();
+        }
 
         bool Completes() => c.Cluster.AskMembers(changes.AwaitWrite().Name)?.Voters.SequenceEqual(list.Voters) is not true;
 

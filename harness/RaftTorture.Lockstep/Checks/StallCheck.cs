@@ -35,6 +35,8 @@ internal sealed class StallCheck(Conductor c)
         // A leader may back up in a follower's log by only one entry per heartbeat.
         var repairNs = (_writes * c.Profile.HeartbeatNs) + (3 * c.Profile.CatchUpNs);
         var limitNs = Math.Max(Math.Max(c.StallLimitNs, wait.MinLimitNs), c.Profile.IsMeasured ? 0 : 200 * c.Profile.ElectionNs);
+        if (sinceHealNs > limitNs && (wait.HasPassedElection || c.OpenStall is null))
+            c.OpenStall = $"{whatFailed()} in {wait.TickedNs / 1e9:0} s on the nodes' clocks";
         if (sinceHealNs <= limitNs + repairNs)
             return;
         var symptom = wait.Symptom ?? (nodes.Any(node => node.Leads) ? AvailabilityCheck.StuckLeader : AvailabilityCheck.NoLeader);
@@ -58,6 +60,7 @@ internal sealed class StallCheck(Conductor c)
     /// <inheritdoc cref="Deadline.End"/>
     public void End(long sinceHealNs)
     {
+        c.OpenStall = null;
         if (_overdue is not null)
             c.Checks.Report(Definition, $"a stall ended only after {sinceHealNs / 1e9:0} s on the nodes' clocks. Until then, {_overdue}");
     }

@@ -114,6 +114,12 @@ internal static class Waivers
             Question = "whether a committed membership change is kept",
         }),
 
+        FollowersNeverRespond = Add(new("followers-never-respond", ClientServiceCheck.Definition,
+            "followers were not seen to respond to clients without faults")
+        {
+            Applies = c => c.Profile.Responses is { FollowerWrite: ClientResponse.None, FollowerRead: ClientResponse.None },
+        }),
+
         NeverLeads = Add(new("never-leads", LeaderReadCheck.Definition, "a node does not stay the leader even without faults")),
         NotElected = Add(new("not-elected", LeaderReadCheck.Definition, "a node had been demoted, or was not elected")
         {

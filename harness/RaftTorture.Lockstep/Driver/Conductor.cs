@@ -98,6 +98,9 @@ internal sealed class Conductor
     /// <summary>Why the test does not show whether the cluster is correct, although nothing has failed; otherwise null.</summary>
     public string? WhyInconclusive { get; set; }
 
+    /// <summary>What has not happened within the liveness limit, while the harness still waits for it; otherwise null.</summary>
+    public string? OpenStall { get; set; }
+
     public LockstepAbilities Abilities => Cluster.Abilities;
 
     /// <summary>How long a healthy cluster may take to accept a write, both on the nodes' clocks and in real time.</summary>

@@ -36,6 +36,8 @@ internal sealed class BaselineComparison(EpisodeFailure first, string kind)
 
     public int? SnapshotThreshold => first.SnapshotThreshold;
 
+    public bool WritesBack => first.WritesBack;
+
     /// <summary>Whether the next trial runs on the baseline, or the one that is running does.</summary>
     public bool IsOnBaseline => _baseline.Runs == 0 || (_reproduction.IsReproduced ? _baseline.Runs <= _here.Runs : _reproduction.IsDone);
 

@@ -13,6 +13,9 @@ internal sealed record EpisodeFailure(ImmutableArray<Episode> Episodes, TrialFai
     /// <summary>The snapshot threshold of the trial, which its replays need too.</summary>
     public int? SnapshotThreshold { get; init; }
 
+    /// <inheritdoc cref="Scenarios.Plans.Plan.WriteBack"/>
+    public bool WritesBack { get; init; }
+
     /// <summary>The steps that each of the episodes has reached.</summary>
     public IReadOnlyList<IReadOnlyList<SeenStep>> Steps { get; init; } = [];
 }

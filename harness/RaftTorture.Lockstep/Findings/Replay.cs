@@ -27,6 +27,9 @@ internal sealed record Replay(string Id, int Passes)
     /// <summary>Overrides the sweep's snapshot threshold, unless it is null.</summary>
     public int? SnapshotThreshold { get; init; }
 
+    /// <inheritdoc cref="Scenarios.Plans.Plan.WriteBack"/>
+    public bool WritesBack { get; init; }
+
     /// <summary>After this share of the sweep's time limit, episodes that have passed once are not repeated.</summary>
     public double RepeatShare { get; init; } = 1;
 

@@ -107,6 +107,13 @@ internal static class Triggers
         return trigger & ~implied & (trigger == TriggerClass.LogCatchUp ? trigger : ~TriggerClass.LogCatchUp);
     }
 
+    /// <summary>
+    /// Whether a failure is a failed restart after a plain power cut. A file of the first start may not be durable then, which would fail
+    /// every later test too. Those tests let the disks write back first, as the kernel would within 30 s.
+    /// </summary>
+    internal static bool SuggestsWriteBack(string id, TriggerClass faults) => id.StartsWith("no-restart-", StringComparison.Ordinal)
+        && (faults & (TriggerClass.PowerCut | TriggerClass.TornWrite | TriggerClass.DiskError)) == TriggerClass.PowerCut;
+
     /// <summary>Builds an id such as <c>wrong-data-after-snapshot-install-and-power-cut</c>.</summary>
     public static string IdOf(string symptom, TriggerClass trigger) =>
         trigger == TriggerClass.None ? symptom + WithoutFault : symptom + After + string.Join(And, trigger.Names());

@@ -149,6 +149,14 @@ public sealed partial record Activity
         {
             Script = run => MembershipActivities.Remove(run, run.Leader), Command = Commands.Remove,
         },
+        new("members", "via-follower", MembershipChange, "A follower is asked to remove the other one. If that fails, the leader is asked.")
+        {
+            Script = run => MembershipActivities.Remove(run, run.Third, via: run.Second), Command = Commands.Remove,
+        },
+        new("members", "leader-via-follower", MembershipChange, "A follower is asked to remove the leader.")
+        {
+            Script = run => MembershipActivities.Remove(run, run.Leader, via: run.Second), Command = Commands.Remove,
+        },
         new("members", "deposed", MembershipChange | LogConflict, "A deposed leader rolls back an unreplicated removal.")
         {
             Script = MembershipActivities.LoseRemoval,

@@ -16,6 +16,9 @@ internal sealed record ActivityMemory
     /// <summary>The state of each class when the search was interrupted.</summary>
     public IReadOnlyDictionary<string, ClassState> Classes { get; init; } = ImmutableDictionary<string, ClassState>.Empty;
 
+    /// <summary>The result of each of its <see cref="KnownBugTest"/>s when the search was interrupted, by id.</summary>
+    public IReadOnlyDictionary<string, KnownBugResult> KnownBugs { get; init; } = ImmutableDictionary<string, KnownBugResult>.Empty;
+
     /// <summary>Whether a test of it had passed before the interruption.</summary>
     public bool HasPassed { get; init; }
 

@@ -24,6 +24,13 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
 
     public Activity Activity => activity;
 
+    /// <summary>The tests of this activity that have found a bug in some Raft.</summary>
+    public ImmutableArray<KnownBugTally> KnownBugs { get; init; } = [];
+
+    /// <summary>The result of each of them, by id; null if there is none.</summary>
+    public IReadOnlyDictionary<string, KnownBugResult>? KnownBugResults => KnownBugs.IsEmpty ? null
+        : KnownBugs.ToDictionary(each => each.Test.Id, each => IsUntestable ? KnownBugResult.NotApplicable : each.Result);
+
     /// <summary>What the activity's first run without faults has shown; null before that.</summary>
     public CountedSteps? Counted { get; private set; }
 
@@ -122,6 +129,8 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     public void Remember(ActivityMemory memory)
     {
         _memory = memory;
+        foreach (var each in KnownBugs)
+            each.Settle(memory.KnownBugs.GetValueOrDefault(each.Test.Id));
         if (memory.Counted is not { } counted || (activity.TestsScale && !memory.HasPassed))
             return;
         _hits = memory.HasPassed ? 1 : 0;
@@ -148,6 +157,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     {
         (_running, Turns) = (_running + 1, Turns + 1);
         _testsWithoutCure += episode.AvoidsCures ? 1 : 0;
+        KnownBugOf(episode)?.IsRunning = true;
         foreach (var each in ClassesOf(episode, episode.Faults))
             each.Turns++;
     }
@@ -156,6 +166,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     public void End(Episode episode, EpisodeOutcome? outcome, long elapsedNs, SystemProfile profile)
     {
         (_running, _spentNs) = (_running - 1, _spentNs + elapsedNs);
+        KnownBugOf(episode)?.End(outcome, elapsedNs);
         if (outcome is null)
             return;
         NoteSetup(episode, outcome);
@@ -185,6 +196,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     public void Add(EpisodeOutcome outcome)
     {
         WhyNot = IsUntestable ? WhyNot : outcome.WhyNot ?? WhyNot;
+        KnownBugOf(outcome.Episode)?.Add(outcome);
         if (outcome.WhyNot is null)
             Count(outcome.Episode, outcome.Hits.Except(outcome.Masked));
         else
@@ -197,7 +209,10 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     {
         Count(episode, hadFault ? episode.Faults : []);
         Failures++;
+        KnownBugOf(episode)?.Settle(KnownBugResult.Failed);
     }
+
+    private KnownBugTally? KnownBugOf(Episode episode) => KnownBugs.FirstOrDefault(each => each.Test == episode.KnownBug);
 
     /// <summary>
     /// Records the faults that were not triggered. Only the first counts as a miss, because earlier faults may have removed the step of a
@@ -271,9 +286,12 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
                where fault.Suits(seen)
                select new FaultAt(fault, seen.Step) { Target = seen },
         ];
+        var starts = counted.Starts.Select(episode => Episode.Parse(episode).Start).ToList();
+        foreach (var each in KnownBugs)
+            each.Plan(starts, Faults);
         Classes =
         [
-            .. from start in counted.Starts.Select(episode => Episode.Parse(episode).Start)
+            .. from start in starts
                from same in Faults.GroupBy(each => (Fault: each.Kind.ClassAt(each.Target!), Step: each.Target!.Class))
                where same.Any(each => each.Kind.MinNodes <= activity.MinNodes)
                select new CoverageClass(same.Key.Fault, same.Key.Step, start, [.. same]),

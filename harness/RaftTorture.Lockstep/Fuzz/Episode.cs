@@ -38,6 +38,9 @@ public sealed record Episode(Activity Activity, ImmutableArray<FaultAt> Faults)
     /// <summary>Whether a search has planned it without any fault or restart that could repair a damaged node.</summary>
     internal bool AvoidsCures { get; init; }
 
+    /// <summary>The test that a search runs it for; null for any other episode.</summary>
+    internal KnownBugTest? KnownBug { get; init; }
+
     internal int MinNodes => Faults.Select(each => each.Kind.MinNodes).Append(Activity.MinNodes).Max();
 
     /// <summary>The operator commands that it uses.</summary>

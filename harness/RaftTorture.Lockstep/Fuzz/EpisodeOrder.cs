@@ -5,13 +5,17 @@ namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Chooses the next episode of a search.</summary>
 /// <remarks>
-/// Each activity first runs to its end, which counts its steps. Then the activities share the time by how many untried
-/// <see cref="CoverageClass"/>es they have. Setup and final checks cost more than a fault, so an episode tries several classes.
+/// Each activity first runs to its end, which counts its steps. The <see cref="KnownBugTest"/>s come first. Then the activities share the
+/// time by how many untried <see cref="CoverageClass"/>es they have. Setup and final checks cost more than a fault, so an episode tries
+/// several classes.
 /// </remarks>
 internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, SeededRandom random)
 {
     /// <summary>The most faults in one episode. More would seldom be reached, and would take too long to shrink.</summary>
-    private const int MaxFaults = 12;
+    public const int MaxFaults = 12;
+
+    /// <summary>The tests of known bugs come first during this share of the time limit. Later they get this share of the time.</summary>
+    private const double KnownBugShare = 1.0 / 3;
 
     /// <summary>Crashes lose their priority when only this many steps remain, all of which were skipped before.</summary>
     private const int FewSteps = 3;
@@ -52,21 +56,29 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     /// <summary>The pairs of a fault class and a step class that have been planned in any activity.</summary>
     private HashSet<(string Fault, string Step)> _triedPairs = [];
 
-    private long _spentNs, _restartNs, _snapshotNs, _scaleNs;
+    private long _spentNs, _restartNs, _snapshotNs, _scaleNs, _knownBugNs;
+    private int _episodes;
 
     /// <returns>Null if no episode fits.</returns>
     public Episode? Choose(EpisodeSlot slot)
     {
-        var due = tallies.Where(tally => IsDue(tally, slot) && slot.Fits(tally.Activity) && slot.HasSize(tally.Activity.MinNodes));
-        if (due.MinBy(tally => IsKindTested(tally.Activity)) is { } scale)
-            return scale.WithRoles(scale.CreateCounting());
         var frugal = !slot.Profile.Cost.HasCostlyStarts ? slot : slot with
         {
             AllowsRestarts = _restartNs <= RestartShare * _spentNs,
             AllowsSnapshots = _snapshotNs < SnapshotShare * _spentNs,
         };
+        if (ChooseKnownBugTest(frugal) is { } known)
+            return known;
+        var due = tallies.Where(tally => IsDue(tally, slot) && slot.Fits(tally.Activity) && slot.HasSize(tally.Activity.MinNodes));
+        if (due.MinBy(tally => IsKindTested(tally.Activity)) is { } scale)
+            return scale.WithRoles(scale.CreateCounting());
         return (frugal == slot ? null : ChooseActivity(frugal)) ?? ChooseActivity(slot);
     }
+
+    public bool WantsKnownBugTest(ActivityTally tally, EpisodeSlot slot) => RankKnownBugTests(slot).Any(each => each.Tally == tally);
+
+    /// <summary>Whether the cheapest test of a known bug needs a new cluster.</summary>
+    public bool IsFirstStartNext(EpisodeSlot slot) => RankKnownBugTests(slot).FirstOrDefault().Tally is { Activity.IsFirstStart: true };
 
     /// <summary>
     /// Whether a test of scale should get the next new cluster. They run one at a time. One of each kind comes first, and the rest follow
@@ -81,7 +93,8 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     /// <summary>Notes how an episode has ended.</summary>
     public void Note(Episode episode, bool hasFailed, long elapsedNs)
     {
-        _spentNs += elapsedNs;
+        (_spentNs, _episodes) = (_spentNs + elapsedNs, _episodes + 1);
+        _knownBugNs += episode.KnownBug is null ? 0 : elapsedNs;
         if (episode.Activity.TestsScale)
         {
             _scaleNs += elapsedNs;
@@ -100,6 +113,33 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     /// <summary>Whether an activity with this name has a result, or they have had a few attempts without one.</summary>
     private bool IsKindTested(Activity activity) => tallies.Where(tally => tally.Activity.Name == activity.Name).ToList() is var kind
         && (kind.Exists(tally => !tally.Steps.IsEmpty || tally.Failures > 0) || kind.Sum(tally => tally.Turns) > 2);
+
+    /// <summary>
+    /// Lists the tests of known bugs that fit a slot, by the time that each will have taken after another episode. The cheap ones then end
+    /// first, and one with many steps does not hold up the rest.
+    /// </summary>
+    private IEnumerable<(ActivityTally Tally, KnownBugTally Known)> RankKnownBugTests(EpisodeSlot slot) =>
+        from tally in slot.ElapsedShare < KnownBugShare || _knownBugNs < KnownBugShare * _spentNs ? tallies : []
+        where !tally.IsGivenUp && slot.Fits(tally.Activity) && slot.HasSize(tally.Activity.MinNodes)
+        where !tally.Steps.IsEmpty || (tally.IsWaiting && (slot.Profile.IsMeasured || !tally.Activity.IsFirstStart))
+        from known in tally.KnownBugs
+        where known.WantsEpisode && (known.Test.Fault is not { } fault || slot.Allows(fault))
+        orderby known.SpentNs + (tally.Turns > 0 ? tally.SpentNs / tally.Turns : _spentNs / Math.Max(1, _episodes))
+        select (tally, known);
+
+    /// <summary>Prefers what only a new cluster can do, unless new clusters are costly.</summary>
+    private Episode? ChooseKnownBugTest(EpisodeSlot slot)
+    {
+        var usesNewCluster = slot is { Profile.IsMeasured: true, HasCostlyStarts: false };
+        var ranked = RankKnownBugTests(slot)
+            .OrderByDescending(each => usesNewCluster && slot.Learns(each.Tally.Activity.Command ?? each.Known.Test.Fault?.Command))
+            .ThenByDescending(each => usesNewCluster && each.Tally.Activity.IsFirstStart);
+        return ranked.FirstOrDefault() is not ({ } tally, var known) ? null
+            : tally.WithRoles(tally.Steps.IsEmpty ? CreateCounting(tally, slot) : known.Next());
+    }
+
+    private Episode CreateCounting(ActivityTally tally, EpisodeSlot slot) =>
+        tally.CreateCounting(MayCrashWhileCounting(tally.Activity, slot) ? PowerCut : null);
 
     private Episode? ChooseActivity(EpisodeSlot slot)
     {
@@ -140,7 +180,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         var activity = tally.Activity;
         var hasSize = slot.HasSize(activity.MinNodes);
         if (tally.Steps.IsEmpty)
-            return hasSize && tally.WantsCounting ? tally.CreateCounting(MayCrashWhileCounting(activity, slot) ? PowerCut : null) : null;
+            return hasSize && tally.WantsCounting ? CreateCounting(tally, slot) : null;
         var possible = tally.Possible.Where(each => slot.Allows(each) && !IsAvoided(each)).ToList();
         if (activity.IsWalk)
             return hasSize ? WithStart(activity, Walk.CreateRandom(activity, possible, 6 + _random.Below(10), ref _random), slot) : null;
@@ -245,6 +285,9 @@ internal sealed record EpisodeSlot(int? Nodes, SystemProfile Profile, LockstepAb
 {
     /// <summary>The calibration may know this before any trial has filled in the profile.</summary>
     public bool HasCostlyStarts { get => field || Profile.Cost.HasCostlyStarts; init; }
+
+    /// <inheritdoc cref="EpisodeSearch.ElapsedShare"/>
+    public double ElapsedShare { get; init; }
 
     public bool IsFirst { get; init; } = true;
 

@@ -18,6 +18,10 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     private readonly PendingFaults _due = new(episode);
     private readonly List<FaultAt> _injected = [];
+
+    /// <summary>The nodes that the current fault has restarted.</summary>
+    private readonly List<Member> _restarted = [];
+
     private readonly List<(FaultAt Fault, FaultConfirmation HasHit)> _confirmations = [];
 
     /// <summary>
@@ -250,6 +254,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         // A recovery has only just started its node, which may not be ready for queries.
         var isCompared = !Activity.IsRecovery && States.Compare(node);
         HasRestartedNode |= node == Subject;
+        _restarted.Add(node);
         if (node == Subject && !isCompared)
         {
             HasUncheckedRestart = true;
@@ -387,7 +392,12 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         // Only the end of the activity shows that no earlier fault has left the node stuck.
         if (fault.Step != StepId.End)
             Mask(fault.Kind.Cure);
+        _restarted.Clear();
         _confirmations.Add((fault, fault.Kind.Inject(this)));
+        var isHealthy = Members.IsOpen && fault.Kind.Class == FuzzFault.CrashClass && CurrentLeader is not null && !c.Links.HasAny
+            && c.Others().All(node => !node.IsIsolated && !c.Disks.IsStalled(node));
+        foreach (var each in Members.Open)
+            each.HasRestartedLast = isHealthy && _restarted is [var only] && only == each.Node;
     }
 
     private void Mask(Cure cure) => Masked.UnionWith(_confirmations.Select(each => each.Fault).Where(each => each.Kind.Cure < cure));

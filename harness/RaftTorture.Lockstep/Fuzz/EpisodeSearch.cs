@@ -30,12 +30,17 @@ internal sealed class EpisodeSearch
 
     /// <param name="tried">The episodes that earlier searches have tried.</param>
     /// <param name="memory">What is known about each activity, by its id; null for nothing.</param>
+    /// <param name="knownBugs">The tests to run first; null for none.</param>
     public EpisodeSearch(
         IEnumerable<Activity> activities, long seed, IEnumerable<string>? tried = null,
-        IReadOnlyDictionary<string, ActivityMemory>? memory = null)
+        IReadOnlyDictionary<string, ActivityMemory>? memory = null, IEnumerable<KnownBugTest>? knownBugs = null)
     {
-        var earlier = (tried ?? []).ToHashSet();
-        Tallies = [.. activities.Select(activity => new ActivityTally(activity, earlier))];
+        var (earlier, known) = ((tried ?? []).ToHashSet(), (knownBugs ?? []).ToLookup(test => test.Activity));
+        Tallies =
+        [
+            .. from activity in activities
+               select new ActivityTally(activity, earlier) { KnownBugs = [.. known[activity].Select(test => new KnownBugTally(test))] },
+        ];
         foreach (var tally in Tallies)
             tally.Remember(memory?.GetValueOrDefault(tally.Activity.Id) ?? ActivityMemory.None);
 
@@ -56,6 +61,9 @@ internal sealed class EpisodeSearch
     /// <summary>Why nothing that needs more than three nodes is tried; null if such episodes are tried.</summary>
     public string? WhyNoBystander { get; set; }
 
+    /// <summary>The share of the time limit that has passed.</summary>
+    public double ElapsedShare { get; set; }
+
     /// <summary>Null until a trial has had a cluster.</summary>
     public LockstepAbilities? Abilities { get; private set; }
 
@@ -63,7 +71,8 @@ internal sealed class EpisodeSearch
     /// <returns>Null if nothing can be tested.</returns>
     public EpisodeBatch? Next(bool hasCostlyStarts = false)
     {
-        var isLargeWaiting = Tallies.Any(tally => tally is { IsWaiting: true, Activity.MinNodes: > Episode.NodeCount });
+        var isLargeWaiting = Tallies.Any(tally => tally is { IsWaiting: true, Activity.MinNodes: > Episode.NodeCount }
+            || (tally.Activity.MinNodes > Episode.NodeCount && _order.WantsKnownBugTest(tally, SlotFor(nodes: null))));
         var isLarge = ++_trials % LargeOneIn == 0 || (_trials > LargeOneIn && _trials % 2 == 1 && isLargeWaiting);
         int?[] sizes = WhyNoBystander is not null ? [3] : HasFixedSize ? [null] : isLarge ? [4, 3] : [3, 4];
 
@@ -89,8 +98,12 @@ internal sealed class EpisodeSearch
         var slot = SlotFor(nodes) with { IsFirst = false, IsFresh = !c.WasDisturbed, MayRemove = mayRemove };
         var count = batch.Episodes.Length;
         var mayEndEarly = !_profile.Cost.HasCostlyStarts || count > EpisodeTrial.EpisodesOfRound;
-        var mustEnd = last.Episode.Activity.TestsScale || (count % EpisodeTrial.EpisodesOfRound == 0
-            && (count == EpisodesOfTrial || nodes > Episode.NodeCount || (mayEndEarly && Tallies.Any(WaitsForCluster))));
+        var isRoundOver = count % EpisodeTrial.EpisodesOfRound == 0;
+        var isLastRound = count == EpisodesOfTrial || nodes > Episode.NodeCount || (mayEndEarly && Tallies.Any(WaitsForCluster));
+
+        // A first start has had all the checks of a round, so its cluster can make room for the next one at once.
+        var makesRoom = mayEndEarly && (isRoundOver || last.Episode.Activity.IsFirstStart) && _order.IsFirstStartNext(SlotFor(nodes));
+        var mustEnd = last.Episode.Activity.TestsScale || (isRoundOver && isLastRound) || makesRoom;
         return mayGoOn && !mustEnd && _order.Choose(slot) is { } next ? Give(batch, next).Episodes[^1] : null;
 
         bool WaitsForCluster(ActivityTally tally) => tally is { IsWaiting: true, Activity: var activity }
@@ -139,7 +152,8 @@ internal sealed class EpisodeSearch
 
     public void CountEpisodes(int count) => Episodes += count;
 
-    private EpisodeSlot SlotFor(int? nodes) => new(nodes, _profile, Abilities, _running.ConvertAll(batch => batch.Episodes[^1]));
+    private EpisodeSlot SlotFor(int? nodes) =>
+        new(nodes, _profile, Abilities, _running.ConvertAll(batch => batch.Episodes[^1])) { ElapsedShare = ElapsedShare };
 
     private EpisodeBatch Give(EpisodeBatch batch, Episode episode)
     {

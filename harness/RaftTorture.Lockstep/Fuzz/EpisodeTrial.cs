@@ -108,6 +108,17 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
             c.Checks.Waive(Waivers.DiskFaultMissed, $"no fsync, rename or unlink was seen in {episode.Activity.Name}");
         string? gap = null;
         var isHopeless = failed is not null && !run.SkipsFinalChecks && run.Members.IsOpen && !(c.WasDisturbed && run.Members.MustSucceed);
+
+        // On costly nodes a search does not spend final checks on a test that never began. The next episode needs a working cluster too.
+        var hasBegun = failed is null || run.IsDisturbed || run.Steps.Count > 0 || run.Members.HasAny;
+        if (!hasBegun && c.IsSearching && c.Profile.Cost.HasCostlyStarts && !run.SkipsFinalChecks)
+        {
+            run.SkipsFinalChecks = true;
+            c.HealAll();
+            c.Links.LimitBuffers(null);
+            c.Clients.AbandonAll();
+        }
+
         if ((isHopeless ? failed : Attempt(() => gap = run.SkipsFinalChecks ? null : RunFinalChecks(run))) is { } stuck)
         {
             c.WhyInconclusive ??= run.IsDisturbed && stuck is { LacksPrerequisite: false, IsWaived: false } ? stuck.Message : null;
@@ -260,7 +271,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
         {
             if (c.HealAll())
                 c.AddToTimeline("All traffic is delivered again.");
-            run.Members.Check.Run();
+            run.Members.Check.Run(isolatesLearner: run.Episode.Faults.IsEmpty);
             run.Members.Restore();
         }
 

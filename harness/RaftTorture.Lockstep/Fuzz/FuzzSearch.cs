@@ -36,7 +36,7 @@ internal sealed class FuzzSearch(
 
     private readonly List<EpisodeReplay> _replays =
     [
-        .. (replays ?? []).GroupBy(each => (string.Join(';', each.Episodes), each.SnapshotThreshold))
+        .. (replays ?? []).GroupBy(each => (string.Join(';', each.Episodes), each.SnapshotThreshold, each.WritesBack))
             .Select(same => new EpisodeReplay([.. same])),
     ];
 
@@ -45,7 +45,7 @@ internal sealed class FuzzSearch(
     private readonly HashSet<string> _stalls = [], _completed = [];
     private readonly ShrinkBudget _budget = new();
     private int _trials;
-    private bool _hasStayedInconclusive;
+    private bool _hasStayedInconclusive, _writesBack;
 
     public EpisodeSearch Episodes => episodes;
 
@@ -102,7 +102,8 @@ internal sealed class FuzzSearch(
         if (_replays.Where(each => each.WantsTrial(elapsedShare)).MinBy(each => (each.Trials, each.Cost)) is { } replay)
         {
             var (known, moved) = replay.Begin();
-            return Create("replay", new(known), ended => EndReplay(replay, moved, ended), replay.Known[0].SnapshotThreshold);
+            var (threshold, writesBack) = (replay.Known[0].SnapshotThreshold, replay.Known[0].WritesBack);
+            return Create("replay", new(known), ended => EndReplay(replay, moved, ended), writesBack, threshold);
         }
 
         var isRepeat = _repeats.TryDequeue(out var again);
@@ -110,7 +111,7 @@ internal sealed class FuzzSearch(
         if (batch is null)
             return Triage.Next() is { } waiting ? Shrink(waiting) : null;
         _budget.Searching++;
-        return Create(isRepeat ? "repeat" : "search", batch, ended => EndSearch(batch, ended));
+        return Create(isRepeat ? "repeat" : "search", batch, ended => EndSearch(batch, ended), _writesBack);
     }
 
     /// <summary>
@@ -133,7 +134,8 @@ internal sealed class FuzzSearch(
     private SweepTrial Compare(BaselineComparison comparison)
     {
         var (isOnBaseline, attempt) = (comparison.IsOnBaseline, new EpisodeBatch(comparison.Begin()));
-        return Create(isOnBaseline ? "baseline" : "again", attempt, End, comparison.SnapshotThreshold, isOnBaseline: isOnBaseline);
+        var purpose = isOnBaseline ? "baseline" : "again";
+        return Create(purpose, attempt, End, comparison.WritesBack, comparison.SnapshotThreshold, isOnBaseline: isOnBaseline);
 
         void End(EndedTrial ended)
         {
@@ -152,7 +154,8 @@ internal sealed class FuzzSearch(
         var attempt = new EpisodeBatch(failure.BeginAttempt());
         _budget.Shrinking++;
         return Create(
-            "shrink", attempt, ended => EndAttempt(failure, attempt, ended), failure.First.SnapshotThreshold, failure.WantsExt4Defaults);
+            "shrink", attempt, ended => EndAttempt(failure, attempt, ended), failure.First.WritesBack, failure.First.SnapshotThreshold,
+            failure.WantsExt4Defaults);
     }
 
     /// <summary>The outcomes of the episodes that a trial has ended, and of the one in which it got stuck.</summary>
@@ -189,6 +192,7 @@ internal sealed class FuzzSearch(
         var comparisonShare = Math.Min(seconds / plan.TimeLimitSeconds, MaxReserveShare);
         IsOutOfTime |= Math.Max(comparisonShare, RetryShare) is > 0 and var reserve && elapsedShare > 1 - reserve;
         _budget.AdvanceTo(elapsedShare);
+        episodes.ElapsedShare = elapsedShare;
         var mustShrink = Triage.NextComparison is not null || (LimitsShrinking ? UrgentFailure() is not null : Triage.HasBacklog);
         return !IsOutOfTime && !mustShrink && !(plan.StopAtViolation && Triage.All.Any(each => each.IsRegression || !hasBaseline));
     }
@@ -206,11 +210,15 @@ internal sealed class FuzzSearch(
         };
 
     private SweepTrial Create(
-        string purpose, EpisodeBatch batch, Action<EndedTrial> record, int? snapshotThreshold = null, bool hasExt4Defaults = false,
-        bool isOnBaseline = false)
+        string purpose, EpisodeBatch batch, Action<EndedTrial> record, bool writesBack, int? snapshotThreshold = null,
+        bool hasExt4Defaults = false, bool isOnBaseline = false)
     {
         var name = $"{purpose}-{++_trials}";
-        var own = PlanOf(batch.Episodes, snapshotThreshold) with { Ext4Defaults = plan.Ext4Defaults || hasExt4Defaults };
+        var own = PlanOf(batch.Episodes, snapshotThreshold) with
+        {
+            Ext4Defaults = plan.Ext4Defaults || hasExt4Defaults,
+            WriteBack = plan.WriteBack || writesBack,
+        };
         var (stalls, trial) = (_stalls.ToArray(), (EpisodeTrial?)null);
         return new SweepTrial(name, own, CreateTrial, Add)
         {
@@ -250,6 +258,7 @@ internal sealed class FuzzSearch(
                 .. TrialFailure.AllIn(end.Verdict, begun[^1]).Select(each => new EpisodeFailure(begun, each, name)
                 {
                     SnapshotThreshold = own.SnapshotThreshold,
+                    WritesBack = own.WriteBack,
                     Steps = [.. trial?.Steps.Take(begun.Length) ?? []],
                 }),
             ];
@@ -260,6 +269,8 @@ internal sealed class FuzzSearch(
             {
                 _stalls.UnionWith(Symptoms.Find(end.Verdict) is { Harm: Harm.Stall } symptom ? [symptom.Id] : []);
                 _inconclusive.Remove($"{begun[^1]}");
+                var faults = begun[^1].Activity.IsFirstStart ? TriggerClass.None : EpisodeTriggers.Of([begun[^1]]);
+                _writesBack |= failures.Any(failure => Triggers.SuggestsWriteBack(failure.Symptom, faults));
             }
 
             if (trial is not null && !isOnBaseline)

@@ -10,9 +10,11 @@ internal static class MembershipActivities
     public const string OneVoter = "a cluster of three that shrinks to one voter and grows again without any fault";
 
     /// <param name="watchesLeader">Whether the steps are the leader's, which include all its messages to and from the member.</param>
-    public static void Remove(EpisodeRun run, Member member, bool watchesLeader = false)
+    /// <param name="via">See <see cref="Replacement.Via"/>.</param>
+    public static void Remove(EpisodeRun run, Member member, bool watchesLeader = false, Member? via = null)
     {
         var removal = Begin(run, member);
+        removal.Via = via;
         var (node, peer) = watchesLeader ? (run.Leader, run.Second) : (run.Second, member == run.Leader ? run.Third : run.Leader);
         run.RunActivity(
             node, peer, $"{member} is being removed", () => run.Members.IsKnownTo(removal, run.Second),

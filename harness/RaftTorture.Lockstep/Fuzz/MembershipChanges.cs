@@ -196,7 +196,7 @@ internal sealed class MembershipChanges(Conductor c)
         while (replacement.Stage < stage)
         {
             var isBlamed = MustSucceed && c.WasDisturbed && c.Profile.CommandNs.GetValueOrDefault(Commands.Remove) is not null
-                && !(replacement.Stage == Stage.Removing ? c.Abilities.LeavesByItself : c.Abilities.JoinsByItself);
+                && !(replacement.Stage == Stage.Removing && c.Abilities.LeavesByItself);
             var deadline = new Deadline(c) { Symptom = CommandCheck.StuckCommand, MinLimitNs = 2 * LimitNs };
             var startNs = NowNs;
             for (var tick = 1; !TryAdvance(replacement);)
@@ -214,6 +214,8 @@ internal sealed class MembershipChanges(Conductor c)
                     throw GiveUp(isDropped ? Waivers.CommandBlocked : Waivers.CommandUnreliable,
                         "a membership change", replacement.Failure);
 
+                if (isBlamed && NowNs - startNs > LimitNs)
+                    RepeatJoin(replacement);
                 Requests.AskIfDue(replacement);
                 for (var end = tick + (replacement.WasRefused ? TicksOfRetry : 1); tick < end; tick++)
                 {
@@ -226,6 +228,18 @@ internal sealed class MembershipChanges(Conductor c)
 
             deadline.End();
         }
+    }
+
+    /// <summary>
+    /// Restarts a new member that asks to join by itself. A fault may have lost its request, and an operator can repeat it only that way.
+    /// </summary>
+    private void RepeatJoin(Replacement replacement)
+    {
+        if (!c.Abilities.JoinsByItself || replacement is not { Stage: >= Stage.Adding, HasRestartedLast: false })
+            return;
+        c.AddToTimeline($"{replacement.Node} has not joined, so the operator restarts it.");
+        c.Processes.Restart(replacement.Node, tail: null, ActiveNodes);
+        replacement.HasRestartedLast = true;
     }
 
     /// <summary>Waives a check, and returns the exception that ends the episode.</summary>

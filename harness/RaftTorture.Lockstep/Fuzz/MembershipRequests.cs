@@ -31,11 +31,12 @@ internal sealed class MembershipRequests(Conductor c, MembershipChanges changes)
 
         void AskAndRecord()
         {
-            var isAnother = replacement.Request is { } last && last.Node != leader.Name;
-            if (replacement.Request is null)
-                c.AddToTimeline($"{leader} is asked to {replacement.Field} {replacement.Node}.");
-            Ask(replacement, leader);
-            if (isAnother)
+            var asked = replacement.Via is { IsPresent: true } follower && replacement.Attempts % 2 == 0 ? follower : leader;
+            var isNewLeader = replacement is { Via: null, Request: { } last } && last.Node != leader.Name;
+            if (replacement.Request is null || replacement is { Via: not null, Attempts: 1 })
+                c.AddToTimeline($"{(asked == leader ? "" : "The follower ")}{asked} is asked to {replacement.Field} {replacement.Node}.");
+            Ask(replacement, asked);
+            if (isNewLeader)
                 c.AddToTimeline($"{leader} leads now, and is asked to {replacement.Field} {replacement.Node}.");
         }
     }

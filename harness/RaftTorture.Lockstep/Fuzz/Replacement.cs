@@ -36,6 +36,12 @@ internal sealed class Replacement(Member node)
     /// <summary>Whether the node must be added before it starts, because a start without that has failed.</summary>
     public bool IsAddedFirst { get; set; }
 
+    /// <summary>The follower that gets every second request, which it may forward or refuse; null if the leader gets all.</summary>
+    public Member? Via { get; set; }
+
+    /// <summary>Whether the last fault was a restart of only this node, so that a request which it sent then was not disturbed.</summary>
+    public bool HasRestartedLast { get; set; }
+
     /// <summary>The index that the node must have applied before it is promoted; null for none.</summary>
     public long? Applied { get; set; }
 

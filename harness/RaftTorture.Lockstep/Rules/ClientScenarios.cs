@@ -26,8 +26,13 @@ internal static class ClientScenarios
             return;
         }
 
+        var wasBehind = successor.Applied < committed;
         c.Elect(successor, voter);
         c.StatusLag.RequireFreshWin(successor);
+
+        // Some leaders hide their role only while they have uncommitted entries, which no election of the calibration has had.
+        if (wasBehind && successor.Applied >= committed && c.Profile.HasTerms)
+            c.Profiler.NoteShowsRoleAfterCommit();
         if (c.Abilities.OwnsClocks)
             c.CatchUpClock(old, isPause: true); // A client program may send the read to the old leader instead.
         trial.BeginTest();
@@ -52,26 +57,40 @@ internal static class ClientScenarios
     public static void DeposedRead(RuleTrial trial)
     {
         var (c, old, successor, voter) = trial;
-        var (isPause, hasLateReplies) = trial.Variant((true, false), (false, false), (true, true));
+        var hasOpenRead = trial.Extra == ExtraVariant.OpenRead;
+        var (isPause, hasLateReplies) = hasOpenRead ? (true, true) : trial.Variant((true, false), (false, false), (true, true));
         var hasLease = ReadAsLeader(trial, [successor, voter]);
+        RequirePrerequisite(trial.Extra is null || !hasLease, "a leader that confirms each read with its followers");
+        if (trial.Extra == ExtraVariant.RetriedRead)
+        {
+            ReadBeforeLateRetry(trial);
+            return;
+        }
+
         Burst[] firstReply = [];
         if (hasLateReplies)
         {
+            if (hasOpenRead)
+                c.Clients.Read(old, UnreadKey);
             c.Drive(old, [], () => c.Network.Waiting([old], [voter]).Length > 0 && c.Network.Waiting([old], [successor]).Length > 0);
             c.Network.Release(c.Network.Waiting([old], [successor, voter]));
             firstReply = c.Network.Park(successor, old);
             Require(c.Network.Park(voter, old).Any(burst => burst.HasMessage), $"{voter} did not answer a heartbeat");
-            c.AddToTimeline("Its followers answer a heartbeat, but their replies are delayed.");
+            c.AddToTimeline(hasOpenRead ? $"{old} receives a read, and contacts its followers. Their replies are delayed."
+                : "Its followers answer a heartbeat, but their replies are delayed.");
         }
 
         var key = Depose(trial, successor, [voter], hasLateReplies && !hasLease ? null : isPause);
         if (!trial.TakesDecisiveAction)
             return;
-        c.Network.Release(firstReply); // This keeps the old leader from stepping down for lack of replies.
+
+        // The first reply keeps the old leader from stepping down for lack of replies, but it would also end the open read.
+        c.Network.Release(hasOpenRead ? [] : firstReply);
         var read = c.Clients.Read(old, key);
         var late = c.Network.Unpark();
-        AwaitAnswer(trial, read, [], late is [] ? "" : $" It received the delayed reply of {successor} before that request, "
-            + $"and receives that of {voter} right after it.");
+        AwaitAnswer(trial, read, [], late is [] ? ""
+            : hasOpenRead ? " It then receives the delayed replies."
+            : $" It received the delayed reply of {successor} before that request, and receives that of {voter} right after it.");
         RequirePrerequisite(!hasLateReplies || late.Length > 0, "delayed replies, but a deposed leader closes its connections first");
         if (isPause && hasLease && read.IsOk)
             c.AddToTimeline($"{old} serves reads without contacting a quorum. "
@@ -159,6 +178,41 @@ internal static class ClientScenarios
         c.AddToTimeline($"{old} learns of the new leader {successor} on one connection. Then the last byte of the write arrives.");
         trial.Observe(follows && isCompleted,
             $"the last byte of a write reached {old} just after it had learned of the new leader {successor}");
+    }
+
+    /// <summary>
+    /// A follower retries a read that the leader has confirmed with it, and the other follower's reply to that round is delayed. Both reach
+    /// the deposed leader after a new read. If the retry has the id of its first attempt, the old reply confirms both reads.
+    /// </summary>
+    private static void ReadBeforeLateRetry(RuleTrial trial)
+    {
+        var (c, old, successor, voter) = trial;
+        var first = c.Clients.Read(voter, UnreadKey);
+        var isForwarded = first.IsOpen && c.Drive(voter, [], () => HasMessage(voter, old), elections: 0.1);
+        RequirePrerequisite(isForwarded, "followers that ask the leader before they answer a read");
+        var requestBytes = c.Network.Waiting([voter], [old]).Max(burst => burst.Bytes);
+        c.Network.Release(c.Network.Waiting([voter], [old]));
+        Require(c.Drive(old, [], () => HasMessage(old, voter) && HasMessage(old, successor)), $"{old} did not contact its followers");
+        c.Network.Release(c.Network.Waiting([old], [successor, voter]));
+        var reply = c.Network.Park(successor, old);
+        c.Network.Release(c.Network.Waiting([voter], [old]));
+        c.AddToTimeline($"{voter} receives a read, and {old} confirms it with {voter}. The reply of {successor} is delayed, "
+            + $"and {voter} does not hear the result.");
+
+        // A smaller message may be a keepalive, and one after the election timeout would be a RequestVote.
+        var term = voter.Term;
+        var hasRetried = c.Drive(voter, [], () => c.Network.Waiting([voter], [old]).Any(burst => burst.Bytes >= requestBytes), 0.8);
+        RequirePrerequisite(hasRetried && voter.Term == term, "a follower that retries a read before its election timeout");
+        var retry = c.Network.Park(voter, old);
+        c.AddToTimeline($"{voter} sends another message to {old}, which is delayed too.");
+        var key = Depose(trial, successor, [voter], isPause: null);
+        if (!trial.TakesDecisiveAction)
+            return;
+        var read = c.Clients.Read(old, key);
+        c.Network.Release([.. retry, .. reply]);
+        AwaitAnswer(trial, read, [], $" It then receives the delayed message of {voter}, and the delayed reply of {successor}.");
+
+        bool HasMessage(Member from, Member to) => c.Network.Waiting([from], [to]).Any(burst => burst.HasMessage);
     }
 
     /// <summary>

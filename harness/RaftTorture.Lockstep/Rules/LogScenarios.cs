@@ -228,11 +228,14 @@ internal static class LogScenarios
     public static void DurableEntry(RuleTrial trial)
     {
         var (c, leader, follower, third) = trial;
-        var (victim, fails) = trial.Variant((follower, false), (leader, false), (follower, true), (leader, true));
+        var isResent = trial.Extra == ExtraVariant.ResentEntry;
+        var (victim, fails) =
+            isResent ? (follower, false) : trial.Variant((follower, false), (leader, false), (follower, true), (leader, true));
         var other = victim == leader ? follower : leader;
-        var isSeen = fails && trial.TakesDecisiveAction && c.Processes.CutsPower && c.Abilities.OwnsClocks
-            ? WriteWhileFsyncFails(trial, victim)
-            : WriteWhileFsyncStalls(trial, victim);
+        if (isResent && !IsAcknowledgedWhenResent(trial))
+            return;
+        var mayFail = fails && trial.TakesDecisiveAction && c.Processes.CutsPower && c.Abilities.OwnsClocks;
+        var isSeen = isResent || (mayFail ? WriteWhileFsyncFails(trial, victim) : WriteWhileFsyncStalls(trial, victim));
 
         c.Network.Lose([leader], [third]);
         trial.BeginTest();
@@ -363,6 +366,33 @@ internal static class LogScenarios
         return hasWaited;
 
         bool Hangs() => c.Cluster.Nodes.HeldDiskCall(victim.Name) is not null;
+    }
+
+    /// <summary>
+    /// Stalls a follower's fsync until the leader has resent the entry. The follower has that entry in memory by then, and may take it for
+    /// durable.
+    /// </summary>
+    /// <returns>Whether the write was acknowledged during the stall. Otherwise the stall has ended.</returns>
+    private static bool IsAcknowledgedWhenResent(RuleTrial trial)
+    {
+        var (c, leader, follower, _) = trial;
+        c.Disks.StallFsyncs(follower);
+        var write = WriteUntilFsync(trial, follower, Hangs);
+        RequirePrerequisite(Hangs() || write.IsOk, $"an fsync that a write waits for, but none was seen on {follower}");
+
+        // A leader resends after a timeout, or when it has lost its connection.
+        if (write.IsOpen && c.Drive(leader, [], () => c.Network.Waiting([leader], [follower]).Length > 0, elections: 0.2))
+            c.Network.Lose([leader], [follower]);
+        c.Drive(leader, [follower], () => !write.IsOpen || !leader.Leads, ElectionActions.RedialElections, ElectionActions.RedialElections);
+        c.AddToTimeline($"The fsync of {write.Operation.Key} on {follower} stalls while {leader} can reach only {follower}, and may "
+            + $"resend that entry. Response: {AnswerOf(write)}.");
+        trial.Observe(isSeen: true, $"an fsync on {follower} stalled while {leader} could resend the entry (response: {AnswerOf(write)})");
+        c.Clients.Abandon(write);
+        if (!write.IsOk)
+            c.Disks.ResumeFsyncs();
+        return write.IsOk;
+
+        bool Hangs() => c.Cluster.Nodes.HeldDiskCall(follower.Name) is not null;
     }
 
     /// <summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Lockstep.ExtraVariant;
 using static RaftTorture.Lockstep.RulePrerequisites;
 
 namespace RaftTorture.Lockstep;
@@ -10,10 +11,10 @@ namespace RaftTorture.Lockstep;
 public sealed record Rule(string Name, string Statement, string Source)
 {
     /// <summary>
-    /// The first number of the tests with an <see cref="HasEarlierVote">earlier vote</see>. They have their own range, because stored
+    /// The tests of the n-th of the <see cref="ExtraVariants"/> are numbered from n times this. They have their own ranges, because stored
     /// reproducers select the other variants by their number modulo <see cref="Variants"/>.
     /// </summary>
-    internal const int EarlierVoteTrial = 600;
+    internal const int TrialsPerRange = 600;
 
     /// <summary>All rules. To add one, write its scenario and list it.</summary>
     public static ImmutableArray<Rule> All { get; } =
@@ -24,7 +25,7 @@ public sealed record Rule(string Name, string Statement, string Source)
             Outline = "Two candidates of one term send RequestVote to the same voter.",
             Prevents = [Harm.TwoLeaders],
             Scenario = VoteScenarios.OneVote, DecisiveAction = "the second candidate's request", Prerequisites = Terms,
-            HasEarlierVote = true,
+            ExtraVariants = [EarlierVote],
         },
         new("durable-vote", "A vote survives a restart.", "figure 2")
         {
@@ -32,7 +33,8 @@ public sealed record Rule(string Name, string Statement, string Source)
             Outline = "The voter restarts between the two requests. In a second case, the fsync of its first vote fails.",
             Prevents = [Harm.TwoLeaders],
             Scenario = VoteScenarios.DurableVote, DecisiveAction = "the restart", Prerequisites = Terms | Restarts,
-            Cases = ["after a power cut", "after a failed flush", null], FollowsFrom = ["one-vote", "durable-term"], HasEarlierVote = true,
+            Cases = ["after a power cut", "after a failed flush", null], FollowsFrom = ["one-vote", "durable-term"],
+            ExtraVariants = [EarlierVote],
         },
         new("own-vote", "A candidate that voted for itself votes for no other, even after a restart.", "figure 2")
         {
@@ -40,7 +42,7 @@ public sealed record Rule(string Name, string Statement, string Source)
             Outline = "A rival of the same term requests its vote, during the election or after a restart.",
             Prevents = [Harm.TwoLeaders],
             Scenario = VoteScenarios.OwnVote, DecisiveAction = "the rival's request", Prerequisites = Terms | Restarts,
-            Cases = ["after a restart", null, "while it waits for votes"], FollowsFrom = ["durable-vote"], HasEarlierVote = true,
+            Cases = ["after a restart", null, "while it waits for votes"], FollowsFrom = ["durable-vote"], ExtraVariants = [EarlierVote],
         },
         new("durable-term", "The term survives a restart.", "figure 2")
         {
@@ -125,7 +127,8 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("durable-entry", "Nothing is acknowledged before it is durable.", "figure 2")
         {
             Violation = "A write was acknowledged before it was durable.",
-            Outline = "An fsync on the leader or a follower stalls, and that node loses power. In two more cases, the fsync fails.",
+            Outline = "An fsync on the leader or a follower stalls, and that node loses power. In more cases, the fsync fails, or "
+                + "stalls until the entry is resent.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Scenario = LogScenarios.DurableEntry, DecisiveAction = "the power cut", Prerequisites = Restarts,
             Cases =
@@ -133,6 +136,7 @@ public sealed record Rule(string Name, string Statement, string Source)
                 "a power cut of the follower", "a power cut of the leader",
                 "a failed flush of the follower", "a failed flush of the leader",
             ],
+            ExtraVariants = [ResentEntry],
         },
         new("first-read", "A new leader serves no reads before its first commit.", "§8")
         {
@@ -143,9 +147,10 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("deposed-read", "A deposed leader serves no reads.", "§8")
         {
             Violation = "A deposed leader answered a read.",
-            Outline = "It receives a read after a pause, after a partition, and just before old replies arrive.",
+            Outline = "It receives a read after a pause, after a partition, and just before old replies arrive. Those may belong "
+                + "to an earlier read, which a follower may have retried.",
             Scenario = ClientScenarios.DeposedRead, DecisiveAction = "the read at the deposed leader",
-            Cases = ["after a pause", "after a partition", "before late replies"],
+            Cases = ["after a pause", "after a partition", "before late replies"], ExtraVariants = [OpenRead, RetriedRead],
         },
         new("read-quorum", "A minority cannot confirm leadership for a read.", "thesis §6.4")
         {
@@ -245,8 +250,8 @@ public sealed record Rule(string Name, string Statement, string Source)
     /// </summary>
     internal ImmutableArray<string?> Cases { get; private init; } = [""];
 
-    /// <summary>Whether it has a further, optional variant, in which the nodes voted for the rival in the previous term.</summary>
-    internal bool HasEarlierVote { get; private init; }
+    /// <summary>Optional variants that run once each, in addition to the <see cref="Cases"/>.</summary>
+    internal ImmutableArray<ExtraVariant> ExtraVariants { get; private init; } = [];
 
     /// <summary>Sets up the situation in a healthy cluster, and records its observations.</summary>
     internal Action<RuleTrial> Scenario { get; init; } = _ => { };
@@ -322,6 +327,21 @@ public sealed record Rule(string Name, string Statement, string Source)
         : Prerequisites.HasFlag(Applied) && profile.LacksApplied ? "needs 'applied' under 'leader' in the target file"
         : NeedsSnapshots && profile.SnapshotEntries == 0 ? $"needs {Lag.NoSnapshots}"
         : null;
+}
+
+internal enum ExtraVariant
+{
+    /// <summary>The nodes voted for the rival in the previous term.</summary>
+    EarlierVote,
+
+    /// <summary>The fsync of a follower stalls until the leader has resent the entry.</summary>
+    ResentEntry,
+
+    /// <summary>An earlier read is still open at the leader.</summary>
+    OpenRead,
+
+    /// <summary>A follower retries a read that the leader has already confirmed.</summary>
+    RetriedRead,
 }
 
 [Flags]

@@ -34,7 +34,11 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     /// <summary>The tests that were repeated on a new cluster after their reused cluster had failed.</summary>
     private readonly HashSet<RuleTest> _repeated = [];
 
+    /// <summary>The tests that are to confirm a failure which <see cref="Triggers.SuggestsWriteBack"/>, and so must not have that.</summary>
+    private readonly HashSet<RuleTest> _withoutWriteBack = [];
+
     private int _extraTrials;
+    private bool _writesBack;
 
     public ImmutableArray<RuleTally> Tallies { get; } = [.. rules.Select(rule => CreateTally(rule, plan, rules.Count, replays ?? []))];
 
@@ -107,6 +111,9 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     {
         if (Wanted(elapsedShare).ToList() is not [var first, ..] wanted)
             return null;
+        IsOutOfTime = elapsedShare > 1;
+        if (IsOutOfTime)
+            return null;
 
         // Only a cluster that begins with a restart rule has disks for power cuts. It can then run the other rules too.
         if (HasCostlyStarts)
@@ -126,6 +133,9 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
             Nodes = [.. plan.Nodes.Take(rule.NodeCount)],
             SnapshotThreshold = rule.NeedsSnapshots ? Math.Min(plan.SnapshotThreshold, SnapshotThreshold) : plan.SnapshotThreshold,
             Ext4Defaults = plan.Ext4Defaults || choice.HasExt4Defaults,
+            WriteBack = plan.WriteBack || (replays is null
+                ? _writesBack && !(choice.IsConfirmation && _withoutWriteBack.Contains(first.Test))
+                : replays.Where(known => known.Rule == rule).All(known => known.WritesBack)),
             StopAtViolation = false,
         };
         return new SweepTrial(
@@ -181,8 +191,9 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         var next = wanted.Find(each => !each.Choice.RunsAlone && each.Test.Rule.CanShareClusterWith(first) && (isCostly
             ? first.RestartsNodes || !each.Test.Rule.RestartsNodes
             : first.RestartsNodes == each.Test.Rule.RestartsNodes && each.Order == wanted[0].Order && !each.Choice.IsRetry));
+        var isFull = tests.Count == (isCostly ? 2 : 1) * MaxTestsPerCluster;
         var isNeededElsewhere = wanted.Exists(each => each.Choice.RunsAlone) || (next?.Choice.IsRetry is true && !wanted[0].Choice.IsRetry);
-        if (next is null || tests.Count == (isCostly ? 2 : 1) * MaxTestsPerCluster || (isCostly && isNeededElsewhere))
+        if (next is null || elapsedShare > 1 || isFull || (isCostly && isNeededElsewhere))
             return;
         next.Tally.Begin(next.Choice);
         tests.Add(next);
@@ -237,6 +248,7 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         var outcome = RuleOutcome.From(result.ToVerdict(), result, test.Test.Rule) with { IsCaseSkipped = SkipsCase(earlier.Checks) };
         test.Tally.Seconds += (earlier.EndNs - startNs) / 1e9;
         test.Tally.Add(test.Choice, outcome);
+        SettleIfUntestable(test.Tally, test.Test, outcome);
         Record(test.Test, earlier.Checks.Prepend(result.IsSetUp ? new TrialOutcome.Passed() : new TrialOutcome.NotTriggered(outcome.Why)));
         if (test.Tally.Outcome?.State is RuleState.Held or RuleState.Untestable)
             _explaining.Remove(test.Test.Rule);
@@ -293,6 +305,7 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         var crashes = trial?.Conductor.Processes.Crashes.WithoutImplied() ?? TriggerClass.None;
         if (tally.Trials == 0 && outcome.State == RuleState.Untestable && trial?.WhyUntestable() is not null)
             tally.Settle(outcome); // All of its cases need this prerequisite.
+        SettleIfUntestable(tally, test, outcome);
         if (trial?.Conductor.Profile is { SnapshotEntries: 0 } profile)
             SettleSnapshotRules(profile);
         if (choice.IsConfirmation)
@@ -318,6 +331,17 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         return $"{outcome.State}, {(outcome.HasCrashed ? end.Verdict.Summary : outcome.Why)}";
     }
 
+    /// <summary>
+    /// Gives up a rule that can no longer pass, because one of its cases lacks a prerequisite. Its other cases could still find a bug, so
+    /// they run unless clusters are costly.
+    /// </summary>
+    private void SettleIfUntestable(RuleTally tally, RuleTest test, RuleOutcome outcome)
+    {
+        var isWholeCase = test.Case is { } name && tally.Rule.Cases.Count(each => each == name) == 1;
+        if (HasCostlyStarts && isWholeCase && replays is null && outcome is { State: RuleState.Untestable, IsRuledOut: false })
+            tally.Settle(outcome);
+    }
+
     /// <summary>Gives up the undecided snapshot rules, because a test has shown that the system takes no snapshots.</summary>
     private void SettleSnapshotRules(SystemProfile profile)
     {
@@ -336,6 +360,13 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
 
     private void Record(RuleTest test, RuleFailure found)
     {
+        if (!_writesBack && Triggers.SuggestsWriteBack(found.Failure.Id, found.Crashes))
+        {
+            _writesBack = true;
+            _withoutWriteBack.UnionWith(found.Suspects);
+            TallyOf(test.Rule).AllowAnotherCrash(new(test.Number));
+        }
+
         _entries.Add((EntryOf(test, new TrialOutcome.Failed(found.Failure.Id, found.Failure.Harm)), found));
         var all = Recorded.ToList();
         _entries.RemoveAll(each => each.Failure is { } failure && all.Exists(failure.IsConfirmedBy));

@@ -30,7 +30,7 @@ internal sealed class RuleTally(Rule rule)
     private readonly Variant[] _variants =
     [
         .. rule.Cases.Select((name, number) => new Variant(number, name)),
-        .. rule.HasEarlierVote ? [new Variant(Rule.EarlierVoteTrial, null)] : Array.Empty<Variant>(),
+        .. rule.ExtraVariants.Select((_, index) => new Variant((index + 1) * Rule.TrialsPerRange, null)),
     ];
 
     private RuleOutcome? _failure, _fixed;
@@ -113,6 +113,9 @@ internal sealed class RuleTally(Rule rule)
         if (Array.Find(_variants, each => each.Case == name) is { } variant)
             (variant.Attempts, variant.Passed, variant.Outcome) = (1, FewAttempts, PassedEarlier);
     }
+
+    /// <summary>Leaves one crash of a variant uncounted, because its next test avoids the likely cause.</summary>
+    public void AllowAnotherCrash(TrialChoice choice) => VariantOf(choice).Untestable--;
 
     /// <summary>Withdraws a test whose reused cluster has failed. It runs again soon, on its own cluster.</summary>
     public void Withdraw(TrialChoice choice)
@@ -219,7 +222,7 @@ internal sealed class RuleTally(Rule rule)
     }
 
     private Variant VariantOf(TrialChoice choice) =>
-        new RuleTest(rule, choice.Number).HasEarlierVote ? _variants[^1] : _variants[choice.Number % rule.Variants];
+        _variants[new RuleTest(rule, choice.Number).Range is > 0 and var range ? rule.Variants + range - 1 : choice.Number % rule.Variants];
 
     /// <summary>
     /// Returns the variant that replays a failure. After a fix, another variant of its case may be the one that can be set up.
@@ -255,8 +258,9 @@ internal sealed class RuleTally(Rule rule)
             return null;
         if (variant.Inconclusive > 0)
             return 1;
+        var isExtraSkipped = variant.FirstNumber >= Rule.TrialsPerRange && (_failure is not null || Seconds > MaxSeconds);
         if (variant.Case is null)
-            return variant.Attempts == 0 && (_failure is null || variant.FirstNumber < Rule.EarlierVoteTrial) ? 1 : null;
+            return variant.Attempts == 0 && !isExtraSkipped ? 1 : null;
         if (ofCase.Sum(each => each.Passed) is > 0 and var built)
             return built < FewAttempts && variant.Passed > 0 ? RepeatRank : null;
         if (ofCase.All(each => each.Attempts == 0))

@@ -7,9 +7,12 @@ namespace RaftTorture.Lockstep;
 internal sealed record RuleTest(Rule Rule, int Number)
 {
     /// <summary>The case that it tests; null for an optional variant.</summary>
-    public string? Case => HasEarlierVote ? null : Rule.Cases[Number % Rule.Variants];
+    public string? Case => Range > 0 ? null : Rule.Cases[Number % Rule.Variants];
 
-    public bool HasEarlierVote => Rule.HasEarlierVote && Number >= Rule.EarlierVoteTrial;
+    /// <summary>Which of the <see cref="Rule.ExtraVariants"/> it tests, counted from 1; 0 for none of them.</summary>
+    public int Range => Math.Min(Number / Rule.TrialsPerRange, Rule.ExtraVariants.Length);
+
+    public ExtraVariant? Extra => Range > 0 ? Rule.ExtraVariants[Range - 1] : null;
 
     /// <returns>Null if the text names no test.</returns>
     public static RuleTest? Parse(string text) => text.Split('/') is [var name, var digits] && Rule.Find(name) is { } rule

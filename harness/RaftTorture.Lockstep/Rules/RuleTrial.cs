@@ -31,10 +31,12 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
     public Member[] Nodes { get; private set; } = [];
 
     /// <summary>How many trials of its variant come before it.</summary>
-    public int Attempt => (_test.Number - (HasEarlierVote ? Rule.EarlierVoteTrial : 0)) / _test.Rule.Variants;
+    public int Attempt => (_test.Number - (_test.Range * Rule.TrialsPerRange)) / _test.Rule.Variants;
 
-    /// <summary>Whether the nodes first vote for the rival in an earlier term.</summary>
-    public bool HasEarlierVote => _test.HasEarlierVote;
+    /// <summary>Null unless it tests one of the <see cref="Rule.ExtraVariants"/>.</summary>
+    public ExtraVariant? Extra => _test.Extra;
+
+    public bool HasEarlierVote => Extra == ExtraVariant.EarlierVote;
 
     /// <summary>False in a baseline, which leaves out the decisive action.</summary>
     public bool TakesDecisiveAction => !isBaseline || IsBeforeOwnRule;

@@ -419,6 +419,10 @@ internal static class VoteScenarios
     {
         var (c, sinceNs) = (trial.Conductor, voter.TickedNs);
         Prepare(c, candidate, voter, term, sinceNs, isCandidate: race == Race.BothFirst);
+
+        // A voter that has waited past its timeout asks for pre-votes at each tick, and may win. So some attempts give it no more time.
+        if (c.Profile is { HasPreVotes: true, VoterWaitNs: > 0 } && trial.Attempt / 2 % 2 == 1)
+            voter.ReconnectTicks = 0;
         if (race == Race.HoldPreVoteAndRedial)
             Redial(c, candidate, voter);
         if (race == Race.AskAfterRestart)
@@ -441,6 +445,7 @@ internal static class VoteScenarios
         var isInTime = !c.StatusLag.IsAwaited || (answered() > 0 && candidate.Term == term);
         c.Drive(candidate, [voter], () => candidate.Leads || candidate.Term > term, elections: 0.3); // This ends before a retry.
         var (isAsked, isAnswered) = (asked() > 0 && voter.Term <= term && (isInTime || candidate.Term == term), answered() > 0);
+        var hasVoterCampaigned = voter.Term > term; // A longer wait would only make that more likely.
         if (WinsItsTerm(c, candidate, term))
             return true;
         if (!hasControl)
@@ -452,7 +457,7 @@ internal static class VoteScenarios
         var refusal = isAnswered ? "answered" : "ignored";
         trial.Observe(isHeard, $"{title}{voter} {refusal} the request of {candidate} for term {term}, and {candidate} did not win");
         trial.Control(isWilling, $"{voter} votes for {candidate} right away in a later term");
-        if (!(isWilling && isHeard) && (isWilling || WinsAfterWait(c, candidate, voter)))
+        if (!(isWilling && isHeard) && !hasVoterCampaigned && (isWilling || WinsAfterWait(c, candidate, voter)))
             c.Profiler.NoteVoterWait(voter.TickedNs - sinceNs);
         return false;
     }
@@ -474,7 +479,7 @@ internal static class VoteScenarios
         // not time out.
         if (c.Profile.HasPreVotes && Wait())
             c.Network.Lose([voter], [candidate]);
-        if (!isCandidate)
+        if (!isCandidate && c.Profile.PreVotesKeepTerm is not true) // Such a voter would grant the pre-vote now.
             c.Drive(candidate, [voter], () => candidate.Term >= term, elections: 0.25);
         Wait();
         if (voter.Term > term && c.Profile.VoterWaitNs > c.Profile.ElectionNs)

@@ -46,7 +46,9 @@ public static class CampaignJson
         validation.Coverage.Classes.Earlier,
         validation.Coverage.Classes.NotTriggered,
         validation.Coverage.Operations.Count(operation => operation.Validity != Validity.Unknown),
-        [.. validation.Ledger.Warnings.Select(warning => warning.Check).Distinct()]);
+        [.. validation.Ledger.Warnings.Select(warning => warning.Check).Distinct()],
+        validation.Coverage.KnownBugs.All,
+        validation.Coverage.KnownBugs.Passed);
 
     private static MistakeEntry EntryOf(Finding finding, bool isValidation) => new(
         finding.Case.World,
@@ -76,7 +78,7 @@ public static class CampaignJson
 
     private sealed record Totals(
         int RulesPassed, int RulesViolated, int FaultClasses, int FaultClassesCovered, int FaultClassesCoveredEarlier,
-        int FaultClassesNotTriggered, int OperationsTested, string[] Warnings);
+        int FaultClassesNotTriggered, int OperationsTested, string[] Warnings, int KnownBugTests, int KnownBugTestsPassed);
 
     private sealed record RetestEntry(string Id, RetestStatus Status, string Evidence);
 

@@ -38,7 +38,7 @@ public static class ValidationText
             var share = coverage.FaultsTried is not { } tried ? "no fault tried"
                 : $"{(coverage.Classes.All > 0 ? $"{coverage.Classes}; " : "")}{Count(tried, "distinct fault")} and {combined} tried";
             var activities = $"{reached} of {coverage.Activities.Count} activities reached{Failed(coverage.Activities)}";
-            yield return (Method.Fuzz, $"{share}; {activities}");
+            yield return (Method.Fuzz, $"{share}; {activities}{(coverage.KnownBugs is { All: > 0 } known ? $"; {known}" : "")}");
         }
 
         if (coverage.ResultsOf(Method.Run) is [_, ..] runs)

@@ -113,6 +113,7 @@ public static class RepeatCommand
             .. Unless("--reads-per-element", $"{plan.ReadsPerElement}", ""),
             .. plan.Logged.Select(what => $"--log-{what}"),
             .. plan.Ext4Defaults ? new[] { "--ext4-defaults" } : [],
+            .. plan.WriteBack ? new[] { "--write-back" } : [],
             .. plan.StopAtViolation ? new[] { "--stop-at-violation" } : [],
             .. Unless("--check-time-limit", Text(plan.CheckSeconds), Text(usual.CheckSeconds)),
             .. Unless("--check-memory", Text(plan.CheckBytes), Text(usual.CheckBytes)),
@@ -142,6 +143,7 @@ public static class RepeatCommand
         .. Unless("--time-limit", Text(plan.TimeLimitSeconds), Text(usual.TimeLimitSeconds)),
         .. Unless("--liveness-limit", plan.GivenLivenessSeconds is { } limit ? Text(limit) : "", ""),
         .. plan.Ext4Defaults ? new[] { "--ext4-defaults" } : [],
+        .. plan.WriteBack ? new[] { "--write-back" } : [],
         .. plan.StopAtViolation ? new[] { "--stop-at-violation" } : [],
     ];
 

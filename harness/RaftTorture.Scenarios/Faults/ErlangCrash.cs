@@ -35,6 +35,16 @@ internal static partial class ErlangCrash
     public static bool IsBug(string report) => KindOf(ReasonOf(report)) is var kind
         && (kind.StartsWith("assert", StringComparison.Ordinal) || Bugs.Any(bug => bug.Atom == kind));
 
+    /// <summary>
+    /// Whether the program has raised an error of its own, instead of stopping with a reason. A supervisor that has to restart such a
+    /// process shows that nobody expected the error.
+    /// </summary>
+    public static bool IsOwnError(string report) => KindOf(ReasonOf(report)) is not ("shutdown" or "normal" or "killed" or "")
+        && (ReasonOf(report).StartsWith("{{", StringComparison.Ordinal) || report.Contains("exception error: ", StringComparison.Ordinal));
+
+    /// <summary>Whether a line belongs to the report of a supervisor whose child has died.</summary>
+    public static bool IsSupervisorReport(string line) => line.Contains("child_terminated", StringComparison.Ordinal);
+
     /// <summary>Whether the process died because a peer was gone. It is good style in Erlang not to handle that.</summary>
     public static bool IsLostPeer(string report) => LostPeer().IsMatch(LoggedError.Start(ReasonOf(report)));
 

@@ -171,7 +171,11 @@ public abstract record Completion
     /// <summary>
     /// It certainly did not take effect. <paramref name="Observed"/> is the value that a rejected compare-and-set found, otherwise null.
     /// </summary>
-    public sealed record Fail(string Error, Value? Observed = null) : Completion;
+    public sealed record Fail(string Error, Value? Observed = null) : Completion
+    {
+        /// <summary>The node that a redirect has named, if the client did not follow it; otherwise null.</summary>
+        internal string? RedirectedTo { get; init; }
+    }
 
     /// <summary>It may have taken effect, or may do so later, or never.</summary>
     public sealed record Unknown(string Error) : Completion

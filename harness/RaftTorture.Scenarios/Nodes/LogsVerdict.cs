@@ -186,17 +186,27 @@ public static partial class LogsVerdict
     {
         private readonly ConcurrentDictionary<string, LogLine> _begun = new();
 
+        /// <summary>For each node, the last crash that is a bug only if a supervisor reports it too.</summary>
+        private readonly ConcurrentDictionary<string, LogLine> _suspects = new();
+
         /// <returns>The report of a bug that this line completes, as one line; else null.</returns>
         public LogLine? Add(LogLine line)
         {
+            if (ErlangCrash.IsSupervisorReport(line.Text) && _suspects.TryRemove(line.Node, out var suspect))
+                return line.TimeNs - suspect.TimeNs <= ReportGapNs ? suspect : null;
             var isBegun = _begun.TryRemove(line.Node, out var begun);
             var isStart = ErlangCrash.IsStart(line.Text);
             if (!isStart && !isBegun)
                 return null;
             var report = isStart ? line : Join(begun, line with { Text = line.Text.Trim(), Original = line.Original?.Trim() });
-            if (!ErlangCrash.IsIncomplete(report.Text))
-                return ErlangCrash.IsBug(report.Text) ? report : null;
-            _begun[line.Node] = report;
+            if (ErlangCrash.IsIncomplete(report.Text))
+                _begun[line.Node] = report;
+            else if (ErlangCrash.IsBug(report.Text))
+                return report;
+            else if (ErlangCrash.IsOwnError(report.Text))
+                _suspects[line.Node] = report;
+            else
+                _suspects.TryRemove(line.Node, out _);
             return null;
         }
     }

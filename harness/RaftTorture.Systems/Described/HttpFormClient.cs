@@ -96,7 +96,7 @@ internal sealed class HttpFormClient(TargetFile target, NodeEndpoint home, IRead
             if (next?.Node == node.Node)
                 return RedirectedToItself(operation, node, rule, outcome);
             if (redirects == MaxRedirects)
-                return new Completion.Fail(redirects == 0 ? "redirected" : $"redirected {redirects} times");
+                return new Completion.Fail(redirects == 0 ? "redirected" : $"redirected {redirects} times") { RedirectedTo = next?.Node };
             var whyLost = $"redirected to {meant.ElsewhereAt ?? "nobody"}, which is not the address of a node";
             Monitor?.RecordRedirect(next is null ? $"{node.Node} {whyLost}" : null);
             if (next is null)

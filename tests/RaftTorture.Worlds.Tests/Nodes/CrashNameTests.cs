@@ -98,6 +98,24 @@ public sealed class CrashNameTests
         Assert.That(Numbered(crashes[0].Lines).Select(check), Has.Some.Not.Null);
     }
 
+    [TestCase("{{cannot_extend,162,{163,192}},", true, "crash-process-crashed-cannot-extend-in-wal-incr-batch")]
+    [TestCase("{{cannot_extend,162,{163,192}},", false, null)]
+    [TestCase("{{shutdown,leaving},", true, null)]
+    [TestCase("{{nodedown,kv@n2},", true, null)]
+    [TestCase("{not_leader,", true, null)]
+    public void An_Erlang_process_that_raises_an_error_is_a_failure_if_its_supervisor_reports_it(string reason, bool isChild, string? id)
+    {
+        string[] lines =
+        [
+            "  crasher:", $"    exception exit: {reason}", """       [{wal,incr_batch,7,[{file,"src/wal.erl"},{line,634}]}]}""",
+            "    ancestors: [wal_sup]", "", "    supervisor: {local,wal_sup}", isChild ? "    errorContext: child_terminated" : "",
+        ];
+        var check = LogsVerdict.CreateStreaming(new());
+
+        Assert.That(Logged(lines) is { } failure ? LoggedError.IdOf(failure) : null, Is.EqualTo(id));
+        Assert.That(Numbered(lines).Select(check).OfType<object>().Count(), Is.EqualTo(id is null ? 0 : 1));
+    }
+
     [TestCase("stop")]
     [TestCase("call")]
     [TestCase("refused")]

@@ -62,7 +62,11 @@ internal sealed partial class Uptime(EpisodeRun run)
     public void AgeWithoutFollower() => Run(run.Start.StepSeconds, () =>
     {
         var (node, leaks) = (run.Second, new LeakCheck(_c));
-        node.IsIsolated = true;
+        var shortOutageSeconds = RepeatedFailures.FailCalls(_c, run.Leader, node);
+        ShutDownRemoved();
+        _c.HealAll();
+        AllowBackoff(node, shortOutageSeconds, () => CatchUpCheck.Require(_c, _c.Stabilize()));
+        node.IsIsolated = !node.IsWiped;
         _c.AddToTimeline($"{node} stops, and all connections to it fail.");
         AgeTo(Day + Hour, leaks);
         while (leaks.NeedsMoreSamples && !IsOutOfTime)
@@ -101,6 +105,10 @@ internal sealed partial class Uptime(EpisodeRun run)
     public void RepeatElections() => Run(SmallStepSeconds, () =>
     {
         var (leaks, elections) = (new LeakCheck(_c), 0);
+        var first = run.Leader;
+        RepeatedFailures.DropProposals(_c, first);
+        if (TryChangeLeader(out _) && _c.TryMakeLeader(first))
+            _c.AddToTimeline($"{first} leads again, and acknowledges a write.");
         while (elections < LeakCheck.MinSamples || (leaks.NeedsMoreSamples && !IsOutOfTime))
         {
             if (!TryChangeLeader(out _))
@@ -214,13 +222,13 @@ internal sealed partial class Uptime(EpisodeRun run)
         }
         catch (FindingException stall) when (stall.Symptom is { Harm: Harm.Stall, NamesCause: false } && node.IsPresent)
         {
-            var (ageBefore, jumpBefore, knownStalls) = (AgeSeconds, _jumpSeconds, _c.KnownStalls);
+            var (ageBefore, jumpBefore, stepsBefore, knownStalls) = (AgeSeconds, _jumpSeconds, _steps, _c.KnownStalls);
             _c.KnownStalls = [.. knownStalls, stall.Symptom.Id];
             var hasRecovered = SucceedsAfterBackoff(node, outageSeconds, actions);
             _c.KnownStalls = knownStalls;
             if (!hasRecovered)
             {
-                (AgeSeconds, _jumpSeconds) = (ageBefore, jumpBefore);
+                (AgeSeconds, _jumpSeconds, _steps) = (ageBefore, jumpBefore, stepsBefore);
                 throw;
             }
 

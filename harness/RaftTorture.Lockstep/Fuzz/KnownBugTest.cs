@@ -1,0 +1,60 @@
+using System.Collections.Immutable;
+using System.Text;
+
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>A test that has found a real bug in some Raft. Bugs repeat across implementations, so a search begins with these.</summary>
+/// <param name="Id">Its text in <c>known-bugs.tsv</c>.</param>
+/// <param name="Fault">Null if the activity needs no fault.</param>
+/// <param name="IsAt">Whether a step is of the kind at which the fault is injected.</param>
+internal sealed record KnownBugTest(string Id, Activity Activity, FuzzFault? Fault, Predicate<SeenStep> IsAt)
+{
+    /// <summary>The rows of <c>known-bugs.tsv</c>. Several bugs may have the same test.</summary>
+    public static ImmutableArray<(string Test, string FoundIn, string Source)> Bugs { get; } =
+    [
+        .. from line in ReadFile().Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+           where !line.StartsWith('#')
+           let fields = line.Split('\t')
+           select (fields[0], fields[1], fields[2]),
+    ];
+
+    public static ImmutableArray<KnownBugTest> All { get; } = [.. Bugs.Select(bug => bug.Test).Distinct().Select(Parse)];
+
+    /// <param name="text">An activity, optionally with a fault at a kind of step, as in <c>recovery/killed: power-cut at end</c>.</param>
+    public static KnownBugTest Parse(string text) => text.Split([": ", " at "], StringSplitOptions.None) switch
+    {
+        [var activity] => new(text, Episode.Parse(activity).Activity, Fault: null, _ => false),
+        [var activity, var fault, var steps] => new(text, Episode.Parse(activity).Activity, FuzzFault.Named(fault), ParseSteps(steps)),
+        _ => throw new FormatException($"'{text}' must have at most one fault"),
+    };
+
+    private static Predicate<SeenStep> ParseSteps(string kind) => kind switch
+    {
+        "end" => seen => seen.Step == StepId.End,
+        "disk call" => seen => seen.Call is not null,
+        "fsync" => seen => seen.Call is { Kind: not DiskCallKind.Name },
+        "message" => seen => seen.Step.Kind == StepKind.Message,
+        "small message" => seen => seen is { Step.Kind: StepKind.Message, IsLarge: false },
+        "large message" => seen => seen is { Step.Kind: StepKind.Message, IsLarge: true },
+        _ => throw new FormatException($"'{kind}' is not a kind of step"),
+    };
+
+    private static string ReadFile()
+    {
+        using var resource = typeof(KnownBugTest).Assembly.GetManifestResourceStream("known-bugs.tsv")!;
+        var bytes = new byte[resource.Length];
+        resource.ReadExactly(bytes);
+        return Encoding.UTF8.GetString(bytes);
+    }
+}
+
+/// <summary>The result of a <see cref="KnownBugTest"/>. Of two results of one test, the later member counts.</summary>
+internal enum KnownBugResult
+{
+    Unfinished,
+
+    /// <summary>The system lacks a prerequisite or that kind of step, or the fault never took effect.</summary>
+    NotApplicable,
+    Passed,
+    Failed,
+}

@@ -1,0 +1,99 @@
+using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
+using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Lockstep.Tests.EpisodeTableTests;
+
+namespace RaftTorture.Lockstep.Tests;
+
+/// <summary>A search begins with the tests that have found a bug in some Raft, and counts their results.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class KnownBugTests
+{
+    private static readonly Plan Three = new() { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"] };
+
+    [Test]
+    public void Each_test_can_be_injected_and_each_source_is_a_heading_of_the_findings()
+    {
+        var anchors =
+            from page in (string[])["findings.md", "older-findings.md"]
+            from line in File.ReadLines(PathOf($"../../docs/findings/{page}"))
+            where line.StartsWith('#')
+            select $"{page}#{Regex.Replace(line.TrimStart('#', ' ').ToLowerInvariant(), "[^a-z0-9 -]", "").Replace(' ', '-')}";
+
+        Assert.That(KnownBugTest.Bugs.Select(bug => bug.Source).Except(anchors), Is.Empty);
+        Assert.That(KnownBugTest.All.Where(test => test.Fault?.Suits(test.Activity) is false).Select(test => test.Id), Is.Empty);
+    }
+
+    [Test]
+    public void A_correct_system_passes_every_test_that_applies_to_it_early_in_the_search()
+    {
+        var search = Run(Operated, Activity.Any, search => !Results(search).ContainsValue(KnownBugResult.Unfinished), episodes: 200);
+
+        var others = Results(search).Where(each => each.Value != KnownBugResult.Passed).Select(each => (each.Key, each.Value));
+        Assert.That(others, Is.EqualTo([("forward/lost-reply", KnownBugResult.NotApplicable)]));
+    }
+
+    [Test]
+    public void A_failed_first_start_is_found_by_its_known_test_within_a_few_episodes()
+    {
+        const string activities = "recovery/first-start,install-snapshot,catch-up,election,failover,members,walk,uptime";
+
+        var search = Run(Operated with { FailsAfterInterruptedStart = true }, activities, search => search.Triage.All.Count > 0, 40);
+
+        Assert.That(Results(search).Where(each => each.Value == KnownBugResult.Failed).Select(each => each.Key),
+            Has.One.StartWith("recovery/first-start"));
+    }
+
+    [Test]
+    public void A_test_whose_kind_of_step_the_system_lacks_does_not_count_as_passed()
+    {
+        var search = Run(Operated with { HasVisibleFlushes = false }, "read", _ => false, episodes: 10);
+
+        Assert.That(Results(search).Values, Is.EqualTo([KnownBugResult.NotApplicable]));
+    }
+
+    [TestCase(0.2, true)]
+    [TestCase(0.4, false)]
+    public void After_a_third_of_the_time_limit_they_get_only_a_third_of_the_time(double elapsedShare, bool isKnownBugNext)
+    {
+        var search = new EpisodeSearch(Activity.Select(["failover/unsent"]), seed: 1, knownBugs: KnownBugTest.All);
+        var (c, batch) = (RunEpisodes(Operated, "failover/unsent").Trial.Conductor, search.Next()!);
+        var counted = RunEpisodes(Operated, "failover/unsent clients=2").Trial.Outcomes.Single() with { ElapsedNs = 1 };
+        var first = search.Continue(batch, counted with { Episode = batch.Episodes[0] }, c)!;
+        search.ElapsedShare = elapsedShare;
+
+        var second = search.Continue(batch, new(first, WhyNot: null) { Hits = first.Faults, ElapsedNs = 100 }, c)!;
+
+        Assert.That((first.KnownBug is not null, second.KnownBug is not null), Is.EqualTo((true, isKnownBugNext)));
+    }
+
+    [Test]
+    public void A_resumed_search_keeps_the_results_and_does_not_repeat_those_tests()
+    {
+        var first = Run(Operated, "read", search => !Results(search).ContainsValue(KnownBugResult.Unfinished), episodes: 40);
+        var tally = first.Episodes.Tallies.Single();
+        var memory = new ActivityMemory { Counted = tally.Counted, KnownBugs = tally.KnownBugResults! };
+
+        var resumed = new EpisodeSearch(
+            [tally.Activity], seed: 1, memory: new Dictionary<string, ActivityMemory> { [tally.Activity.Id] = memory },
+            knownBugs: KnownBugTest.All);
+
+        Assert.That(resumed.Tallies.Single().KnownBugResults!.Values, Is.EqualTo([KnownBugResult.Passed]));
+        Assert.That(resumed.Next()!.Episodes.Single().KnownBug, Is.Null);
+    }
+
+    private static Dictionary<string, KnownBugResult> Results(FuzzSearch search) =>
+        search.Episodes.Tallies.Select(tally => tally.KnownBugResults).Where(each => each is not null).SelectMany(each => each!)
+            .ToDictionary();
+
+    private static FuzzSearch Run(MemorySystem system, string activity, Predicate<FuzzSearch> isDone, int episodes)
+    {
+        var search = new FuzzSearch(Three, new EpisodeSearch(Activity.Select(activity.Split(',')), seed: 1, knownBugs: KnownBugTest.All));
+        MemoryCluster.Sweep(
+            search, _ => system, Operated.Measure(), (_, _) => isDone(search) || search.Episodes.Episodes >= episodes, elapsedShare: 0);
+        return search;
+    }
+
+    private static string PathOf(string file, [CallerFilePath] string here = "") => Path.Combine(Path.GetDirectoryName(here)!, file);
+}
