@@ -55,13 +55,13 @@ internal sealed class KnownBugTests
 
     [TestCase(0.2, true)]
     [TestCase(0.4, false)]
-    public void After_a_third_of_the_time_limit_they_get_only_a_third_of_the_time(double elapsedShare, bool isKnownBugNext)
+    public void They_get_at_most_a_third_of_the_time_limit(double searchedShare, bool isKnownBugNext)
     {
         var search = new EpisodeSearch(Activity.Select(["failover/unsent"]), seed: 1, knownBugs: KnownBugTest.All);
         var (c, batch) = (RunEpisodes(Operated, "failover/unsent").Trial.Conductor, search.Next()!);
         var counted = RunEpisodes(Operated, "failover/unsent clients=2").Trial.Outcomes.Single() with { ElapsedNs = 1 };
         var first = search.Continue(batch, counted with { Episode = batch.Episodes[0] }, c)!;
-        search.ElapsedShare = elapsedShare;
+        search.SearchedShare = searchedShare;
 
         var second = search.Continue(batch, new(first, WhyNot: null) { Hits = first.Faults, ElapsedNs = 100 }, c)!;
 

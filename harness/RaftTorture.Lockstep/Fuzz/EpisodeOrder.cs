@@ -14,7 +14,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     /// <summary>The most faults in one episode. More would seldom be reached, and would take too long to shrink.</summary>
     public const int MaxFaults = 12;
 
-    /// <summary>The tests of known bugs come first during this share of the time limit. Later they get this share of the time.</summary>
+    /// <summary>The tests of known bugs come first until they have had this share of the time limit.</summary>
     private const double KnownBugShare = 1.0 / 3;
 
     /// <summary>Crashes lose their priority when only this many steps remain, all of which were skipped before.</summary>
@@ -119,7 +119,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     /// first, and one with many steps does not hold up the rest.
     /// </summary>
     private IEnumerable<(ActivityTally Tally, KnownBugTally Known)> RankKnownBugTests(EpisodeSlot slot) =>
-        from tally in slot.ElapsedShare < KnownBugShare || _knownBugNs < KnownBugShare * _spentNs ? tallies : []
+        from tally in slot.SearchedShare * _knownBugNs <= KnownBugShare * _spentNs ? tallies : []
         where !tally.IsGivenUp && slot.Fits(tally.Activity) && slot.HasSize(tally.Activity.MinNodes)
         where !tally.Steps.IsEmpty || (tally.IsWaiting && (slot.Profile.IsMeasured || !tally.Activity.IsFirstStart))
         from known in tally.KnownBugs
@@ -286,8 +286,8 @@ internal sealed record EpisodeSlot(int? Nodes, SystemProfile Profile, LockstepAb
     /// <summary>The calibration may know this before any trial has filled in the profile.</summary>
     public bool HasCostlyStarts { get => field || Profile.Cost.HasCostlyStarts; init; }
 
-    /// <inheritdoc cref="EpisodeSearch.ElapsedShare"/>
-    public double ElapsedShare { get; init; }
+    /// <inheritdoc cref="EpisodeSearch.SearchedShare"/>
+    public double SearchedShare { get; init; }
 
     public bool IsFirst { get; init; } = true;
 

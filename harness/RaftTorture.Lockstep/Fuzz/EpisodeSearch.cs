@@ -61,8 +61,8 @@ internal sealed class EpisodeSearch
     /// <summary>Why nothing that needs more than three nodes is tried; null if such episodes are tried.</summary>
     public string? WhyNoBystander { get; set; }
 
-    /// <summary>The share of the time limit that has passed.</summary>
-    public double ElapsedShare { get; set; }
+    /// <summary>The share of the time limit that its episodes have had so far.</summary>
+    public double SearchedShare { get; set; }
 
     /// <summary>Null until a trial has had a cluster.</summary>
     public LockstepAbilities? Abilities { get; private set; }
@@ -153,7 +153,7 @@ internal sealed class EpisodeSearch
     public void CountEpisodes(int count) => Episodes += count;
 
     private EpisodeSlot SlotFor(int? nodes) =>
-        new(nodes, _profile, Abilities, _running.ConvertAll(batch => batch.Episodes[^1])) { ElapsedShare = ElapsedShare };
+        new(nodes, _profile, Abilities, _running.ConvertAll(batch => batch.Episodes[^1])) { SearchedShare = SearchedShare };
 
     private EpisodeBatch Give(EpisodeBatch batch, Episode episode)
     {

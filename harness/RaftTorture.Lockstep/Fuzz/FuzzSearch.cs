@@ -192,7 +192,7 @@ internal sealed class FuzzSearch(
         var comparisonShare = Math.Min(seconds / plan.TimeLimitSeconds, MaxReserveShare);
         IsOutOfTime |= Math.Max(comparisonShare, RetryShare) is > 0 and var reserve && elapsedShare > 1 - reserve;
         _budget.AdvanceTo(elapsedShare);
-        episodes.ElapsedShare = elapsedShare;
+        episodes.SearchedShare = _budget.Searched;
         var mustShrink = Triage.NextComparison is not null || (LimitsShrinking ? UrgentFailure() is not null : Triage.HasBacklog);
         return !IsOutOfTime && !mustShrink && !(plan.StopAtViolation && Triage.All.Any(each => each.IsRegression || !hasBaseline));
     }

@@ -18,6 +18,9 @@ internal sealed class ShrinkBudget
     /// <summary>The number of clusters that are shrinking a failure.</summary>
     public int Shrinking { get; set; }
 
+    /// <summary>The time that has passed, without the share that shrinking has taken of it.</summary>
+    public double Searched => _shrunk > 0 ? _now * _searched / (_searched + _shrunk) : _now;
+
     /// <summary>Charges the time since the last call to the clusters that are running.</summary>
     public void AdvanceTo(double now)
     {
