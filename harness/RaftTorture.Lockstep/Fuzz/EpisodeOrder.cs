@@ -62,23 +62,31 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     /// <returns>Null if no episode fits.</returns>
     public Episode? Choose(EpisodeSlot slot)
     {
-        var frugal = !slot.Profile.Cost.HasCostlyStarts ? slot : slot with
-        {
-            AllowsRestarts = _restartNs <= RestartShare * _spentNs,
-            AllowsSnapshots = _snapshotNs < SnapshotShare * _spentNs,
-        };
-        if (ChooseKnownBugTest(frugal) is { } known)
+        if (ChooseKnownBugTest(slot) is { } known)
             return known;
         var due = tallies.Where(tally => IsDue(tally, slot) && slot.Fits(tally.Activity) && slot.HasSize(tally.Activity.MinNodes));
         if (due.MinBy(tally => IsKindTested(tally.Activity)) is { } scale)
             return scale.WithRoles(scale.CreateCounting());
+        var frugal = WithinShares(slot);
         return (frugal == slot ? null : ChooseActivity(frugal)) ?? ChooseActivity(slot);
     }
 
-    public bool WantsKnownBugTest(ActivityTally tally, EpisodeSlot slot) => RankKnownBugTests(slot).Any(each => each.Tally == tally);
+    /// <summary>Chooses a test of a known bug, or counts its steps. With cheap starts, what needs a new cluster comes first.</summary>
+    /// <returns>Null if none fits, or if they have had their time.</returns>
+    public Episode? ChooseKnownBugTest(EpisodeSlot slot)
+    {
+        var usesNewCluster = slot is { Profile.IsMeasured: true, HasCostlyStarts: false };
+        var ranked = RankKnownBugTests(WithinShares(slot))
+            .OrderByDescending(each => usesNewCluster && slot.Learns(each.Tally.Activity.Command ?? each.Known.Test.Fault?.Command))
+            .ThenByDescending(each => usesNewCluster && each.Tally.Activity.IsFirstStart);
+        return ranked.FirstOrDefault() is not ({ } tally, var known) ? null
+            : tally.WithRoles(tally.Steps.IsEmpty ? CreateCounting(tally, slot) : known.Next());
+    }
 
-    /// <summary>Whether the cheapest test of a known bug needs a new cluster.</summary>
-    public bool IsFirstStartNext(EpisodeSlot slot) => RankKnownBugTests(slot).FirstOrDefault().Tally is { Activity.IsFirstStart: true };
+    /// <summary>Whether the cheapest test of a known bug is a first start, or none that is left fits the current cluster.</summary>
+    public bool PrefersNewCluster(EpisodeSlot current, EpisodeSlot fresh) =>
+        RankKnownBugTests(WithinShares(fresh)).FirstOrDefault().Tally is { } cheapest
+        && (cheapest.Activity.IsFirstStart || !RankKnownBugTests(WithinShares(current)).Any());
 
     /// <summary>
     /// Whether a test of scale should get the next new cluster. They run one at a time. One of each kind comes first, and the rest follow
@@ -127,16 +135,12 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         orderby known.SpentNs + (tally.Turns > 0 ? tally.SpentNs / tally.Turns : _spentNs / Math.Max(1, _episodes))
         select (tally, known);
 
-    /// <summary>Prefers what only a new cluster can do, unless new clusters are costly.</summary>
-    private Episode? ChooseKnownBugTest(EpisodeSlot slot)
+    /// <summary>With costly starts, excludes restarts and snapshots while they have used up their shares of the time.</summary>
+    private EpisodeSlot WithinShares(EpisodeSlot slot) => !slot.Profile.Cost.HasCostlyStarts ? slot : slot with
     {
-        var usesNewCluster = slot is { Profile.IsMeasured: true, HasCostlyStarts: false };
-        var ranked = RankKnownBugTests(slot)
-            .OrderByDescending(each => usesNewCluster && slot.Learns(each.Tally.Activity.Command ?? each.Known.Test.Fault?.Command))
-            .ThenByDescending(each => usesNewCluster && each.Tally.Activity.IsFirstStart);
-        return ranked.FirstOrDefault() is not ({ } tally, var known) ? null
-            : tally.WithRoles(tally.Steps.IsEmpty ? CreateCounting(tally, slot) : known.Next());
-    }
+        AllowsRestarts = _restartNs <= RestartShare * _spentNs,
+        AllowsSnapshots = _snapshotNs < SnapshotShare * _spentNs,
+    };
 
     private Episode CreateCounting(ActivityTally tally, EpisodeSlot slot) =>
         tally.CreateCounting(MayCrashWhileCounting(tally.Activity, slot) ? PowerCut : null);

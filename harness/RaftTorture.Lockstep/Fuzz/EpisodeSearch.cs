@@ -71,14 +71,14 @@ internal sealed class EpisodeSearch
     /// <returns>Null if nothing can be tested.</returns>
     public EpisodeBatch? Next(bool hasCostlyStarts = false)
     {
-        var isLargeWaiting = Tallies.Any(tally => tally is { IsWaiting: true, Activity.MinNodes: > Episode.NodeCount }
-            || (tally.Activity.MinNodes > Episode.NodeCount && _order.WantsKnownBugTest(tally, SlotFor(nodes: null))));
+        var isLargeWaiting = Tallies.Any(tally => tally is { IsWaiting: true, Activity.MinNodes: > Episode.NodeCount });
         var isLarge = ++_trials % LargeOneIn == 0 || (_trials > LargeOneIn && _trials % 2 == 1 && isLargeWaiting);
         int?[] sizes = WhyNoBystander is not null ? [3] : HasFixedSize ? [null] : isLarge ? [4, 3] : [3, 4];
 
         // If other trials are still counting steps, this one counts too, because a job that gets no work would exit.
         var slots = sizes.Select(nodes => SlotFor(nodes) with { HasCostlyStarts = hasCostlyStarts });
-        var first = slots.Select(_order.Choose).FirstOrDefault(episode => episode is not null)
+        var first = _order.ChooseKnownBugTest(NewSlot with { HasCostlyStarts = hasCostlyStarts })
+            ?? slots.Select(_order.Choose).FirstOrDefault(episode => episode is not null)
             ?? Tallies.Where(tally => tally.MayBeCounted && (tally.IsWaiting || !tally.Activity.TestsScale))
                 .Select(tally => tally.WithRoles(tally.CreateCounting())).FirstOrDefault();
         return first is null ? null : Give(new([]) { IsOpen = true, Planned = first }, first);
@@ -101,8 +101,9 @@ internal sealed class EpisodeSearch
         var isRoundOver = count % EpisodeTrial.EpisodesOfRound == 0;
         var isLastRound = count == EpisodesOfTrial || nodes > Episode.NodeCount || (mayEndEarly && Tallies.Any(WaitsForCluster));
 
-        // A first start has had all the checks of a round, so its cluster can make room for the next one at once.
-        var makesRoom = mayEndEarly && (isRoundOver || last.Episode.Activity.IsFirstStart) && _order.IsFirstStartNext(SlotFor(nodes));
+        // These activities end with all the checks of a round, so their cluster can make room for a test of a known bug at once.
+        var isChecked = isRoundOver || last.Episode.Activity is { IsFirstStart: true } or { Command: Commands.Remove };
+        var makesRoom = mayEndEarly && isChecked && _order.PrefersNewCluster(slot, NewSlot);
         var mustEnd = last.Episode.Activity.TestsScale || (isRoundOver && isLastRound) || makesRoom;
         return mayGoOn && !mustEnd && _order.Choose(slot) is { } next ? Give(batch, next).Episodes[^1] : null;
 
@@ -151,6 +152,9 @@ internal sealed class EpisodeSearch
     }
 
     public void CountEpisodes(int count) => Episodes += count;
+
+    /// <summary>The first position in a new trial of any possible size.</summary>
+    private EpisodeSlot NewSlot => SlotFor(WhyNoBystander is null ? null : Episode.NodeCount);
 
     private EpisodeSlot SlotFor(int? nodes) =>
         new(nodes, _profile, Abilities, _running.ConvertAll(batch => batch.Episodes[^1])) { SearchedShare = SearchedShare };
