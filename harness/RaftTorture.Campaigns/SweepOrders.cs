@@ -9,6 +9,12 @@ public sealed record SweepOrders
     /// <summary>How long before its time limit the search must end, so that tests can be repeated alone or shrunk.</summary>
     public int ReservedSeconds { get; init; }
 
+    /// <summary>
+    /// What remains of <see cref="ReservedSeconds"/> if the search has explained a finding, which the schedule learns only at its end. No
+    /// real-time test is shrunk then.
+    /// </summary>
+    public int ReservedWithoutShrinkingSeconds { get; init; }
+
     /// <summary>How long before its end the search begins no further episode, so that it can repeat the last ones.</summary>
     public int RetrySeconds { get; init; }
 

@@ -140,11 +140,14 @@ public sealed class ValidationSchedule : ICaseSchedule
         return new()
         {
             HasTwoSweeps = running.Count(IsSweep) > 1,
-            ReservedSeconds = _reservedSeconds > 0 ? _reservedSeconds + OvertimeSeconds : 0,
+            ReservedSeconds = WithOvertime(_reservedSeconds),
+            ReservedWithoutShrinkingSeconds = WithOvertime(_reservedSeconds - SecondsForShrinking()),
             RetrySeconds = OvertimeSeconds,
             Explained = [.. SoFar.ExplainedIds.Except(pending.Select(known => known.Signature))],
             HasFailed = Verdict.HasUnexpected,
         };
+
+        int WithOvertime(int seconds) => seconds > 0 ? seconds + OvertimeSeconds : 0;
     }
 
     public CaseResult? Add(CampaignCase each, CaseResult result)

@@ -22,6 +22,8 @@ public class ReproducerFileTests : ValidationFixture
         Base with { Method = Method.Fuzz, Signature = "no-election-after-snapshot-and-power-cut", Flags = ["--episode", "walk/three"] },
         Base with { Method = Method.Rules, Flags = KnownFinding.FlagsOf(Rule.Find("durable-entry")!, 2) },
         Base with { Method = Method.Rules, Flags = KnownFinding.FlagsOf(Rule.Find("old-leader")!, 0, "one-vote/0", "up-to-date/1") },
+        Base with { Method = Method.Rules, Flags = ["--rule", "durable-vote", "--trial", "0", "--write-back"] },
+        Base with { Method = Method.Fuzz, Flags = ["--episode", "walk/three", "--write-back"] },
         Base with { Method = Method.Run, Workload = "set", Nemesis = "paced,kill", Nodes = 4, TimeLimitSeconds = 60 },
         Base with { Method = Method.Run, Seed = 1, Plan = "seed: 3\nscenario:\n- kill leader\n" },
         Base with { Method = Method.Check, Seed = 1 },

@@ -136,6 +136,25 @@ public class ValidationVerdictTests : ValidationFixture
         Assert.That(ExpectedSection.Notes(outcome), Is.EqualTo(["fuzz was not tested: no time"]));
     }
 
+    [TestCase("stale-read", false)]
+    [TestCase("no-restart-empty-id", true)]
+    public void A_failed_real_time_test_reserves_time_for_shrinking_and_may_lead_to_a_write_back(string id, bool writesBack)
+    {
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => TimeSpan.Zero) { ExtraSlots = 1 };
+        var check = schedule.TakeNext([], limit: 1)!;
+        schedule.Add(check, Tested(check));
+        var search = schedule.TakeNext([], limit: 1)!;
+        var rules = schedule.TakeNext([search], limit: 1)!;
+        schedule.Add(rules, Tested(rules, Held));
+        var run = schedule.TakeNext([search], limit: 1)!;
+
+        schedule.Add(run, Found(run, Seen(id) with { Trigger = new(TriggerClass.PowerCut, IsTested: false) }));
+
+        var orders = schedule.OrdersFor([search]);
+        Assert.That((orders.ReservedSeconds - orders.RetrySeconds, orders.ReservedWithoutShrinkingSeconds), Is.EqualTo((120, 0)));
+        Assert.That((run.WritesBack, schedule.TakeNext([search], limit: 1)!.WritesBack), Is.EqualTo((false, writesBack)));
+    }
+
     [TestCase("valid", Validity.Valid)]
     [TestCase("stalls", Validity.Invalid)]
     [TestCase("misses", Validity.Unknown)]

@@ -51,6 +51,15 @@ public class DiskMistakeTests : SweepFixture
         Assert.That(findings.Select(File.ReadAllText), Has.Exactly(code).Contains("write id.new, 1 B  <== NOT DURABLE, AND LOST"));
     }
 
+    [TestCase(false, 1, "fails to restart")]
+    [TestCase(true, 0, "loses power and restarts")]
+    public Task A_file_of_the_first_start_survives_without_an_fsync_only_after_a_write_back(bool writesBack, int code, string story)
+    {
+        var system = TinyRaft(("whole = 0", WriteId.Replace("os.fsync(own)", "self.sync_directory(directory)", StringComparison.Ordinal)));
+        string[] flags = ["--system", system, "--episode", "catch-up/behind: power-cut at end"];
+        return AssertAsync(TortureRun.StartFuzz([], writesBack ? [.. flags, "--write-back"] : flags), code, story);
+    }
+
     [Test]
     public Task The_unmodified_example_passes_the_same_disk_faults()
     {

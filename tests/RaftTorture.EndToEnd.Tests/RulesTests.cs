@@ -38,6 +38,29 @@ public class RulesTests : SweepFixture
         Assert.That(File.ReadAllText(Path.Combine(trial, "nodes", "n1", "node.log")), Does.Not.Contain("raft-torture move"));
     }
 
+    /// <remarks>CI has etcd 3.4.23 of Debian 12. The bug was fixed in 2026.</remarks>
+    [Test, Slow]
+    public async Task A_read_that_a_follower_of_etcd_retries_confirms_a_deposed_leader()
+    {
+        Need.Program("etcd");
+        using var run = Rules("--system", "etcd", "--rule", "deposed-read", "--trial", "1200");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That((exitCode, run.Part("linearizable")), Is.EqualTo((1, "invalid")), output + error);
+    }
+
+    [Test]
+    public async Task Target_check_reports_a_failure_that_a_node_only_logs([Values] bool logsFailure)
+    {
+        var line = logsFailure ? "panic: the log writer has crashed" : "the log writer has started";
+        using var run = TortureRun.StartCheck(TinyRaft(("whole = 0", $"print('{line}', flush=True); whole = 0")));
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That((exitCode, output.Contains(line, StringComparison.Ordinal)), Is.EqualTo((logsFailure ? 1 : 0, logsFailure)), error);
+    }
+
     [Test]
     public async Task A_finding_quotes_the_vote_unless_capture_is_off_and_no_file_has_the_credentials([Values] bool captures)
     {

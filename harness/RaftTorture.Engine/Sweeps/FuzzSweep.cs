@@ -108,6 +108,8 @@ internal sealed class FuzzSweep : Sweep
     private protected override void Follow(SweepOrders orders)
     {
         Triage.AddKnown(orders.Explained);
+        var hasExplained = Triage.HasNewFinding && Triage.All.Any(each => each is { IsDone: true, Trigger.IsTested: true });
+        ReservedSeconds = hasExplained ? orders.ReservedWithoutShrinkingSeconds : orders.ReservedSeconds;
         (Search.HasFailedElsewhere, Search.RetryShare) = (orders.HasFailed, orders.RetrySeconds / TimeLimitSeconds);
     }
 

@@ -130,7 +130,10 @@ public abstract class Sweep
     /// <summary>Whether it searches for new failures, and does not test rules or replay known findings.</summary>
     private protected virtual bool IsSearch => false;
 
-    private protected double TimeLimitSeconds => Math.Max(1, Plan.TimeLimitSeconds - (IsSearch ? _orders?.ReservedSeconds ?? 0 : 0));
+    private protected double TimeLimitSeconds => Math.Max(1, Plan.TimeLimitSeconds - ReservedSeconds);
+
+    /// <summary>How long before the time limit of its plan the search of a validation must end.</summary>
+    private protected int ReservedSeconds { get; set; }
 
     private double ElapsedShare => _watch.Elapsed.TotalSeconds / TimeLimitSeconds;
 
