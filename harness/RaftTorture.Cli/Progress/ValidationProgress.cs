@@ -4,7 +4,8 @@ namespace RaftTorture.Cli.Progress;
 
 /// <summary>The progress line of a validation or a retest: the time, the findings, and each method that is running.</summary>
 /// <param name="progressOf">Returns the counts and the finding ids of a running case; null if it reports none.</param>
-internal sealed class ValidationProgress(Func<CampaignCase, (string Counts, IEnumerable<string> Findings)?> progressOf)
+internal sealed class ValidationProgress(
+    Func<CampaignCase, (string Counts, string BriefCounts, IEnumerable<string> Findings)?> progressOf)
 {
     /// <summary>A longer id would push the methods off the line. <c>retest</c> accepts a prefix.</summary>
     private const int MaxIdLength = 32;
@@ -22,13 +23,11 @@ internal sealed class ValidationProgress(Func<CampaignCase, (string Counts, IEnu
             : _ids is [] ? ""
             : $"found {Shorten(_ids[^1])}{(_ids.Length > 1 ? $" and {_ids.Length - 1} more" : "")}";
         var time = Clock(elapsed) + (soFar.IsRetest ? "" : $" of {Clock(TimeSpan.FromMinutes(soFar.Plan.BudgetMinutes))}");
-        var methods = cases.Select(each => each.Progress is var (counts, _) ? $"{each.Name}: {Fit(counts)}" : each.Name);
-        return ($"{time}  {Join(methods)}", Join(cases.Select(each => each.Name)));
 
-        // Two methods fit on a line only with their first and last counts, which are those of the tests and the failures.
-        string Fit(string counts) => cases.Count(each => each.Progress is not null) > 1 && counts.Split(", ") is [var first, .., var last]
-            ? $"{first}, {last}"
-            : counts;
+        // Two methods fit on a line only with their brief counts.
+        var isShared = cases.Count(each => each.Progress is not null) > 1;
+        var methods = cases.Select(each => each.Progress is var (all, brief, _) ? $"{each.Name}: {(isShared ? brief : all)}" : each.Name);
+        return ($"{time}  {Join(methods)}", Join(cases.Select(each => each.Name)));
 
         string Join(IEnumerable<string> parts) => string.Join("; ", parts.DefaultIfEmpty("between tests").Prepend(found).Except([""]));
     }

@@ -48,9 +48,9 @@ public sealed class ValidationCases(
     public ICaseRunner? Shrinker { get; init; }
 
     /// <summary>The counts of a sweep that is running, and the ids of its settled findings; null for any other case.</summary>
-    public (string Counts, IEnumerable<string> Findings)? ProgressOf(CampaignCase each) =>
+    public (string Counts, string BriefCounts, IEnumerable<string> Findings)? ProgressOf(CampaignCase each) =>
         _running.TryGetValue(each.Number, out var files) && MethodRun.ReadReport(files) is { Progress: { } counts } report
-            ? (counts, report.SettledIds)
+            ? (counts, report.BriefProgress ?? counts, report.SettledIds)
             : null;
 
     public void Follow(SweepOrders orders) => Share(() => _orders = orders);

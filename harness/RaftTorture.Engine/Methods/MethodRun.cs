@@ -159,12 +159,13 @@ public sealed class MethodRun
             : NoStart(record.Verdict);
         return new(result with { Seconds = watch.Elapsed.TotalSeconds }) { Habits = sweep.Profile.ForNextSweep() };
 
-        void Report(string counts, MethodResult soFar)
+        void Report(SweepCounts counts, MethodResult soFar)
         {
             string[] settled = [.. sweep.SettledIds];
             Write(new(new(Case.Number, Validity.Unknown) { Details = soFar, Seconds = watch.Elapsed.TotalSeconds })
             {
-                Progress = counts,
+                Progress = counts.Full,
+                BriefProgress = counts.Brief,
                 SettledIds = settled,
                 Habits = sweep.Profile.IsMeasured ? sweep.Profile.ForNextSweep() : null,
             });
@@ -300,6 +301,9 @@ internal sealed record MethodReport(CaseResult Result)
 
     /// <summary>The counts of a sweep that is still running; null at its end.</summary>
     public string? Progress { get; init; }
+
+    /// <summary>A shorter form of <see cref="Progress"/>; null if it has none.</summary>
+    public string? BriefProgress { get; init; }
 
     /// <inheritdoc cref="Sweep.SettledIds"/>
     public IReadOnlyList<string> SettledIds { get; init; } = [];

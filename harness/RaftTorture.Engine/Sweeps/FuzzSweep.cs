@@ -37,11 +37,14 @@ internal sealed class FuzzSweep : Sweep
     private protected override bool IsSearch => Replays is null;
 
     /// <remarks>Findings are not counted here, because shrinking may still merge two of them.</remarks>
-    private protected override string Tally => $"{Counts}, {Episodes.Tallies.Sum(each => each.Failures)} failed";
+    private protected override SweepCounts Tally => new($"{Counts}, {FailureCount}", Brief: $"{TestCount}, {FailureCount}");
+
+    private string TestCount => English.Count(Episodes.Episodes, "test");
+
+    private string FailureCount => $"{Episodes.Tallies.Sum(each => each.Failures)} failed";
 
     private string Counts =>
-        $"{English.Count(Episodes.Episodes, "test")}, "
-        + $"{English.Count(Episodes.Tallies.Sum(each => each.Tried.Count()), "distinct fault")}, {CoverageOf(Episodes.Tallies)}";
+        $"{TestCount}, {English.Count(Episodes.Tallies.Sum(each => each.Tried.Count()), "distinct fault")}, {CoverageOf(Episodes.Tallies)}";
 
     internal override IEnumerable<string> SettledIds => Triage.Findings
         .Where(each => (each.IsDone || each.IsNamedCrash) && (each.IsRegression || Baseline is null)).Select(Triage.IdOf);

@@ -29,9 +29,9 @@ internal sealed class RuleSweep : Sweep
 
     private protected override bool AreNamed => Plan.Rules is not null && (Case?.Part is null || Case.Rules is not null);
 
-    private protected override string Tally =>
+    private protected override SweepCounts Tally => new(
         $"{Count(RuleState.Held)} of {Search.Tallies.Length} rules passed, "
-        + $"{Count(RuleState.Broken) + Count(RuleState.FailedEarlier)} failed";
+        + $"{Count(RuleState.Broken) + Count(RuleState.FailedEarlier)} failed");
 
     internal override IEnumerable<string> SettledIds => Search.Failures.Where(Search.IsSettled).Select(each => each.Failure.Id);
 

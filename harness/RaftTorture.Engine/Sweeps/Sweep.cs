@@ -59,7 +59,7 @@ public abstract class Sweep
     public Action<string> Progress { get; set; } = _ => { };
 
     /// <summary>Receives the counts and the result so far after each trial, so that no finding is lost if this process is killed.</summary>
-    internal Action<string, MethodResult>? Changed { get; set; }
+    internal Action<SweepCounts, MethodResult>? Changed { get; set; }
 
     /// <summary>Returns the current orders of the validation; null if this sweep runs alone.</summary>
     internal Func<SweepOrders>? ReadOrders { get; set; }
@@ -113,7 +113,7 @@ public abstract class Sweep
     private protected abstract bool AreNamed { get; }
 
     /// <summary>What has been found so far, in a few words.</summary>
-    private protected abstract string Tally { get; }
+    private protected abstract SweepCounts Tally { get; }
 
     /// <summary>The failures of the trials that were kept. Each finding id occurs at least once.</summary>
     private protected abstract IEnumerable<Occurrence> Failures { get; }
@@ -268,7 +268,7 @@ public abstract class Sweep
             if (_trials > 0 || state == _state)
                 return;
             _state = state;
-            Changed?.Invoke(state, Result);
+            Changed?.Invoke(new(state), Result);
             Progress($"{_watch.Elapsed.TotalSeconds:0} s: {state}");
         }
     }
@@ -356,7 +356,7 @@ public abstract class Sweep
             var lines = line.Split('\n').Select(each => VisibleText.Of(each)); // They may quote a node.
             File.AppendAllText(_directory.Value.Log, $"{_watch.Elapsed.TotalSeconds,10:F3} s  {string.Join('\n', lines)}\n");
             Changed?.Invoke(Tally, Result);
-            Progress($"{_watch.Elapsed.TotalSeconds:0} s, cluster {++_trials}: {Tally}");
+            Progress($"{_watch.Elapsed.TotalSeconds:0} s, cluster {++_trials}: {Tally.Full}");
         }
 
         bool TimedOutAtStart(TestRunResult attempt) =>
@@ -407,3 +407,7 @@ public abstract class Sweep
         return new TestRunResult(record, directory, StartFailure: null);
     }
 }
+
+/// <summary>The counts of a running sweep, in words.</summary>
+/// <param name="Brief">Only the tests and the failures, for a line that several sweeps share; null if there are no other counts.</param>
+internal sealed record SweepCounts(string Full, string? Brief = null);
