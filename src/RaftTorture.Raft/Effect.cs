@@ -33,7 +33,11 @@ public abstract record Effect
     /// <param name="ProposalId">Id of the proposal or of the transfer request.</param>
     /// <param name="Leader">The current leader, if this server knows it.</param>
     /// <param name="Reason">Why this leader refuses, as text for people; null if this server is not the leader.</param>
-    public sealed record RejectProposal(long ProposalId, NodeId? Leader, string? Reason = null) : Effect;
+    public sealed record RejectProposal(long ProposalId, NodeId? Leader, string? Reason = null) : Effect
+    {
+        /// <summary>Whether the leader refuses because it has reached <see cref="RaftConfig.MaxUncommittedBytes"/>.</summary>
+        public bool IsBacklogFull { get; init; }
+    }
 
     /// <summary>Answer the read from a state machine that has applied at least this index.</summary>
     /// <param name="ReadId">Id of the read.</param>

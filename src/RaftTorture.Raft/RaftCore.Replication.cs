@@ -11,10 +11,10 @@ public sealed partial class RaftCore
         foreach (var proposal in proposals)
         {
             var hasOwnEntry = entries.Count > 0 || _log.LastTerm == Term;
-            var reason = _leaderState is null ? null : ReasonToRefuse(_leaderState, proposal, hasOwnEntry);
-            if (_leaderState is null || reason is not null)
+            var rejection = _leaderState is null ? null : RejectionOf(_leaderState, proposal, hasOwnEntry);
+            if (_leaderState is null || rejection is not null)
             {
-                _effects.Add(new Effect.RejectProposal(proposal.Id, _leader, reason));
+                _effects.Add(rejection ?? new Effect.RejectProposal(proposal.Id, _leader));
                 continue;
             }
 
@@ -28,11 +28,15 @@ public sealed partial class RaftCore
             AppendOwn(entries.DrainToImmutable());
     }
 
-    /// <summary>Why this leader refuses a proposal now, or null.</summary>
-    private string? ReasonToRefuse(LeaderState leaderState, Proposal proposal, bool hasOwnEntry) =>
-        leaderState.LeadershipTransfer is { } leadershipTransfer ? $"leadership is being transferred to {leadershipTransfer.Target}"
+    /// <summary>The answer with which this leader refuses a proposal now, or null.</summary>
+    private Effect.RejectProposal? RejectionOf(LeaderState leaderState, Proposal proposal, bool hasOwnEntry) =>
+        leaderState.LeadershipTransfer is { } transfer ? new(proposal.Id, _leader, $"leadership is being transferred to {transfer.Target}")
         : !_rules.HasRoom(leaderState.UncommittedBytes, proposal.Command.Length, _config.MaxUncommittedBytes, hasOwnEntry)
-            ? $"{leaderState.UncommittedBytes} bytes wait to be committed: the cluster is slower than its clients"
+            ? new(proposal.Id, _leader)
+            {
+                Reason = $"{leaderState.UncommittedBytes} bytes wait to be committed: the cluster is slower than its clients",
+                IsBacklogFull = true,
+            }
         : null;
 
     /// <summary>

@@ -109,8 +109,8 @@ public sealed class Coverage(RunPlan plan)
             case Effect.Send { Message: Message.AppendEntries { Entries.IsEmpty: false } append }:
                 NoteAppend(core, append);
                 break;
-            case Effect.RejectProposal { Reason: { } reason }:
-                Reach(CoverageGoal.UncommittedBytes, reason.Contains("wait to be committed", StringComparison.Ordinal));
+            case Effect.RejectProposal { IsBacklogFull: true }:
+                Reach(CoverageGoal.UncommittedBytes);
                 break;
             case Effect.TakeSnapshot take when input is not Input.RequestSnapshot:
                 var isByCount = take.Snapshot.LastIndex.Value - core.Snapshot.LastIndex.Value >= plan.SnapshotThreshold;
