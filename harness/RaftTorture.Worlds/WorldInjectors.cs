@@ -27,7 +27,9 @@ internal static class WorldInjectors
         new(FaultKind.Partition, OfMachine(KernelPartitionInjector.ProbeAsync), context => new KernelPartitionInjector(context.Network)),
         new(FaultKind.Packet, OfMachine(KernelPacketInjector.ProbeAsync), context => new KernelPacketInjector(context.Network)),
         new(FaultKind.Clock, (machine, cancellation) => machine.WhyNoFaketime is { } why
-            ? ClockAbility.ProbeWithoutFaketimeAsync(machine.Kernel, machine.ClockMethod, why, cancellation)
+            ? ClockAbility.ProbeWithoutFaketimeAsync(
+                machine.Kernel, machine.ClockMethod, why,
+                $"{WorldCatalog.AdviceToOmit()}, or use --world netns, which falls back to libfaketime", cancellation)
             : ClockAbility.ProbeAsync(machine.Kernel, machine.ClockMethod, FaketimeLibrary.Installed, cancellation), CommonInjectors.Clock),
         new(FaultKind.Cpu, OfMachine(CpuInjector.ProbeAsync), context => new CpuInjector(context.Kernel, context.Nodes, context.System, context.Starter)),
         new(FaultKind.Memory, OfMachine(MemoryInjector.ProbeAsync), context => new MemoryInjector(context.Kernel, context.World, context.Nodes, context.Starter)),

@@ -28,14 +28,14 @@ internal static class ClockAbility
 
     /// <summary>Probes a world that cannot start nodes with libfaketime, so that it reports what is wrong with the vDSO.</summary>
     /// <param name="whyNoFaketime">Completes "libfaketime, ".</param>
+    /// <param name="remedy">What the user can do if the vDSO cannot be patched.</param>
     public static async Task<Ability> ProbeWithoutFaketimeAsync(
-        IKernel kernel, ClockMethod method, string whyNoFaketime, CancellationToken cancellation)
+        IKernel kernel, ClockMethod method, string whyNoFaketime, string remedy, CancellationToken cancellation)
     {
         if (method == ClockMethod.Faketime)
             return Ability.Missing($"it would need libfaketime, {whyNoFaketime}", "leave out --clock-method");
         var vdso = await ProbeVdsoAsync(kernel, cancellation);
-        return vdso.Works ? vdso
-            : vdso with { Remedy = "leave it out of --nemesis, or use --world netns, which falls back to libfaketime" };
+        return vdso.Works ? vdso : vdso with { Remedy = remedy };
     }
 
     private static Ability Instead(Ability vdso, Ability faketime) =>

@@ -51,10 +51,10 @@ public sealed class FaketimeTests
     {
         var vdso = await ProbeAsync(_refuses, ClockMethod.Vdso, None);
 
-        var ability = await ClockAbility.ProbeWithoutFaketimeAsync(_refuses, ClockMethod.Auto, "which it lacks", CancellationToken.None);
+        var ability = await ClockAbility.ProbeWithoutFaketimeAsync(
+            _refuses, ClockMethod.Auto, "which it lacks", "use another world", CancellationToken.None);
 
-        Assert.That((ability.Works, ability.Words), Is.EqualTo((false, vdso.Words)));
-        Assert.That(ability.Remedy, Does.Contain("--world netns").And.Not.Contain("apt-get").And.Not.Contain("--clock-method"));
+        Assert.That((ability.Works, ability.Words, ability.Remedy), Is.EqualTo((false, vdso.Words, "use another world")));
     }
 
     [Test]
