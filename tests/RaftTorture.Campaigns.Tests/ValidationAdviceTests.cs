@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
 using Spectre.Console;
 
@@ -14,6 +15,18 @@ public class ValidationAdviceTests : ValidationFixture
         var outcome = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, Held, Late("old-vote"), Late("majority")) : null);
 
         Assert.That(outcome.Reservations.Single(), Does.EndWith("because the time was up: set --budget to about 30 minutes"));
+    }
+
+    [Test]
+    public async Task A_long_reason_at_the_top_of_the_report_keeps_its_beginning_and_its_advice()
+    {
+        var late = Rule.All.Skip(1).Select(rule => Late(rule.Name));
+        var outcome = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, [Held, .. late]) : null);
+        var reason = outcome.Reservations.Single();
+
+        var shown = new ValidationNews(outcome, []).Changes.Single().Text;
+
+        Assert.That(shown, Is.EqualTo($"{reason[..120]}…{reason[^120..]}").And.EndWith(outcome.Coverage.BudgetAdvice()));
     }
 
     [Test]

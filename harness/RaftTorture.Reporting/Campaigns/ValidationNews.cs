@@ -82,13 +82,6 @@ public sealed class ValidationNews(ValidationSummary outcome, IReadOnlyList<Tren
         ? finding.Example.Where.Split(':', ' ')[0]
         : finding.Case.Operation ?? finding.Case.Method!.Value.Word();
 
-    /// <summary>Shortens the list of tests with which a reason may begin, because the cause and the advice come after it.</summary>
-    private static string Shorten(string reason) =>
-        reason.IndexOf(", because ", StringComparison.Ordinal) is > 0 and var at && reason.Length > MaxReasonLength
-        && !reason[..at].Contains(". ", StringComparison.Ordinal)
-            ? VisibleText.Of(reason[..at], MaxReasonLength / 2) + VisibleText.Of(reason[at..], MaxReasonLength / 2)
-            : VisibleText.Of(reason, MaxReasonLength);
-
     private static List<Change> WithinLimit(List<Change> all)
     {
         // Each status gets its first line before any gets a second.
@@ -123,8 +116,9 @@ public sealed class ValidationNews(ValidationSummary outcome, IReadOnlyList<Tren
             Id = life.Signature,
         };
 
+    /// <summary>A long reason keeps its end, because the cause and the advice follow the list of tests.</summary>
     private IEnumerable<Change> Reasons() => (outcome.IsComplete ? outcome.Validity == Validity.Unknown ? outcome.Reservations : []
-        : [ValidationText.Interruption]).Select(why => new Change("unknown", Shorten(why)));
+        : [ValidationText.Interruption]).Select(why => new Change("unknown", VisibleText.WithoutMiddle(why, MaxReasonLength)));
 }
 
 /// <summary>One line at the top of a validation's result.</summary>

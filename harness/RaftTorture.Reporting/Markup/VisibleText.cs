@@ -34,6 +34,14 @@ public static partial class VisibleText
         return shown.Length <= maxCharacters ? shown : string.Concat(shown.AsSpan(0, CutBefore(shown, maxCharacters)), "…");
     }
 
+    /// <summary>Makes text safe to print, and replaces its middle with an ellipsis if it is too long.</summary>
+    internal static string WithoutMiddle(string text, int maxCharacters)
+    {
+        var (shown, half) = (Of(text), maxCharacters / 2);
+        return shown.Length <= maxCharacters ? shown
+            : $"{shown[..CutBefore(shown, half)]}…{shown[CutBefore(shown, shown.Length - half)..]}";
+    }
+
     /// <summary>
     /// Makes a sentence safe to print. Each long value is cut and followed by its length, and the words around it are kept.
     /// </summary>
