@@ -15,6 +15,9 @@ public sealed record Occurrence(string Where, LikelyCause Cause, IReadOnlyList<s
     /// <summary>Begins the last sentence of a timeline.</summary>
     public const string FindingLabel = "Finding: ";
 
+    /// <summary>The <see cref="ViolationNumber"/> of a failure that is not a violation in the history.</summary>
+    public const int NoViolation = -1;
+
     private static readonly LikelyCause NoCause = new("", "", "", "");
 
     /// <summary>Names what was observed, never a guess. In a validation, occurrences with the same id are one finding.</summary>
@@ -60,7 +63,8 @@ public sealed record Occurrence(string Where, LikelyCause Cause, IReadOnlyList<s
     /// <summary>The file in <see cref="Directory"/> that shows the failure.</summary>
     public string Report { get; init; } = "report.html";
 
-    /// <summary>Its position among the violations in the verdict of its test; null for other failures, and in earlier journals.</summary>
+    /// <summary>Its position among the violations in the verdict of its test, or <see cref="NoViolation"/>.</summary>
+    /// <remarks>It can be null in journals of earlier versions.</remarks>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? ViolationNumber { get; init; }
 

@@ -88,6 +88,16 @@ public class FindingMarkdownTests
         Assert.That(tests.Select(test => (test.Violation?.FirstImpossible.Key, test.Node)), Is.Not.Empty.And.All.EqualTo(("x", "n1")));
     }
 
+    [TestCase(null, true)]
+    [TestCase(Occurrence.NoViolation, false)]
+    public void Only_a_finding_of_an_earlier_journal_is_matched_to_a_violation_by_its_sentence(int? number, bool isMatched)
+    {
+        var record = new ScriptedRun().Write("n2", "x", 1, at: 1).Read("n1", "x", null, at: 2).Recorded();
+        var seen = Occurrences.FromRun(record, "", ".").First() with { ViolationNumber = number };
+
+        Assert.That(new FailedTest(seen, record).Violation is not null, Is.EqualTo(isMatched));
+    }
+
     [Test]
     public void The_disk_calls_of_a_stuck_follower_come_first_although_all_nodes_lost_power()
     {

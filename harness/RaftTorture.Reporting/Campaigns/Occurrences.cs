@@ -131,6 +131,7 @@ public static class Occurrences
             Title = symptom.Title,
             Story = story,
             Harm = symptom.Harm,
+            ViolationNumber = Occurrence.NoViolation,
             Trigger = new(contains, IsTested: false),
         };
 
@@ -143,6 +144,7 @@ public static class Occurrences
             Story = [.. story, Occurrence.FindingLabel + LoggedError.Describe(crash, crash.Node)],
             FormerIds = failure.FormerIds,
             Harm = failure.Harm,
+            ViolationNumber = Occurrence.NoViolation,
             Log = crash.Log ?? [],
         };
     }
@@ -171,8 +173,10 @@ public static class Occurrences
         };
     }
 
-    private static int? NumberOf(Violation? violation, RunRecord test) =>
-        violation is not null && test.Verdict.Violations().ToList().IndexOf(violation) is >= 0 and var number ? number : null;
+    private static int NumberOf(Violation? violation, RunRecord test) =>
+        violation is not null && test.Verdict.Violations().ToList().IndexOf(violation) is >= 0 and var number
+            ? number
+            : Occurrence.NoViolation;
 
     /// <summary>The id that the first versions gave a failure without a likely cause.</summary>
     private static string FormerIdOf(Verdict part, Violation? violation) => LoggedError.Slug(

@@ -24,7 +24,7 @@ internal sealed class FailedTest
         Record = record;
         Crash = TrialFailure.CrashesIn(record.Verdict).FirstOrDefault(each => LoggedError.IdOf(each) == seen.Cause.Id);
 
-        // An earlier journal has no number, but it has a copy of the violation's stored sentence.
+        // Only the journal of an earlier version has no number. Its timeline ends with a copy of the violation's stored sentence.
         Violation = seen.ViolationNumber is { } number ? record.Verdict.Violations().ElementAtOrDefault(number)
             : record.Verdict.Violations().FirstOrDefault(each => seen.Story[^1].Contains(each.Sentence.TrimEnd('.')));
         var steps = Story.Steps(record);

@@ -92,6 +92,7 @@ internal static class OperationVerdict
     public static bool IsWarning(Verdict part) => part.Checker is Name or SlowShutdown && part.Facts.Any(fact => fact.Key == WarningFact);
 
     /// <summary>Lists the warnings in the verdict of a run.</summary>
+    /// <remarks>A verdict that was read from a file has only the summary, from which the label is removed.</remarks>
     public static IEnumerable<(string Id, string Message)> WarningsOf(Verdict run) =>
         from part in run.Parts
         from fact in part.Facts
