@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
 using Spectre.Console;
 
@@ -20,7 +19,7 @@ public class ValidationAdviceTests : ValidationFixture
     [Test]
     public async Task A_long_reason_at_the_top_of_the_report_keeps_its_beginning_and_its_advice()
     {
-        var late = Rule.All.Skip(1).Select(rule => Late(rule.Name));
+        var late = Lockstep.Rule.All.Skip(1).Select(rule => Late(rule.Name));
         var outcome = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, [Held, .. late]) : null);
         var reason = outcome.Reservations.Single();
 

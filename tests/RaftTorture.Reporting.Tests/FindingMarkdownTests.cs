@@ -93,7 +93,7 @@ public class FindingMarkdownTests
     public void Only_a_finding_of_an_earlier_journal_is_matched_to_a_violation_by_its_sentence(int? number, bool isMatched)
     {
         var record = new ScriptedRun().Write("n2", "x", 1, at: 1).Read("n1", "x", null, at: 2).Recorded();
-        var seen = Occurrences.FromRun(record, "", ".").First() with { ViolationNumber = number };
+        var seen = Occurrences.FromRun(record, "", ".")[0] with { ViolationNumber = number };
 
         Assert.That(new FailedTest(seen, record).Violation is not null, Is.EqualTo(isMatched));
     }
