@@ -17,6 +17,18 @@ public class ValidationAdviceTests : ValidationFixture
     }
 
     [Test]
+    public async Task A_long_reason_at_the_top_of_the_report_keeps_its_beginning_and_its_advice()
+    {
+        var late = Lockstep.Rule.All.Skip(1).Select(rule => Late(rule.Name));
+        var outcome = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, [Held, .. late]) : null);
+        var reason = outcome.Reservations.Single();
+
+        var shown = new ValidationNews(outcome, []).Changes.Single().Text;
+
+        Assert.That(shown, Is.EqualTo($"{reason[..120]}…{reason[^120..]}").And.EndWith(outcome.Coverage.BudgetAdvice()));
+    }
+
+    [Test]
     public async Task The_report_of_a_rule_whose_setup_failed_gives_the_failure_instead_of_advising_a_larger_budget()
     {
         var failed = Late("old-vote") with { FailedSetup = "n2 did not win" };
