@@ -63,11 +63,12 @@ internal sealed class DismissedBugTests
     }
 
     [Test]
-    public void A_stall_that_has_ended_does_not_make_a_later_interruption_inconclusive()
+    public void A_stall_that_has_ended_leaves_the_test_conclusive()
     {
         var (_, trial) = Run(MemorySystem.Plain with { WaitsAfterPowerCutMs = 40_000 }, Restart, new Plan { Seed = 1 }, MemorySystem.Plain);
 
-        Assert.That((trial.Conductor.OpenStall, trial.CheckOutcomes.OfType<TrialOutcome.Warned>().Any()), Is.EqualTo(((string?)null, true)));
+        Assert.That(trial.CheckOutcomes.OfType<TrialOutcome.Warned>(), Is.Not.Empty);
+        Assert.That(trial.Result!.WhyInconclusive, Is.Null);
     }
 
     /// <returns>Null if the verdict is valid.</returns>

@@ -117,7 +117,10 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         search.HasCostlyStarts = profile.Cost.HasCostlyStarts;
         for (var number = 0; search.Next(elapsedShare) is { } next; number++)
         {
-            var cluster = new MemoryCluster(systemOf(number), next.Plan.Nodes.Length, (ulong)number + 2) { WritesBack = next.Plan.WriteBack };
+            var cluster = new MemoryCluster(systemOf(number), next.Plan.Nodes.Length, (ulong)number + 2)
+            {
+                WritesBack = next.Plan.WriteBack,
+            };
             var trial = next.Create(cluster, profile);
             var verdict = cluster.Run(trial);
             profile = profile.Merge(profile, trial.Conductor.Profile);

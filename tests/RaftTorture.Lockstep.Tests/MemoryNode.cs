@@ -434,7 +434,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             _votes.Add(vote);
         if (message is Message.VoteReply { IsGranted: true })
             _links.HearLeader(NowMs);
-        if (_failedCalls.GetValueOrDefault(($"{message.To}", Replica.Term)) >= system.MaxFailedCalls && message is Message.AppendEntries sent)
+        var failedCalls = _failedCalls.GetValueOrDefault(($"{message.To}", Replica.Term));
+        if (failedCalls >= system.MaxFailedCalls && message is Message.AppendEntries sent)
             message = sent with { Entries = [] };
         if (_failedPeers.Count <= (members.Length - 1) / 2)
             cluster.Transmit(this, message);

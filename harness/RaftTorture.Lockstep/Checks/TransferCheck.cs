@@ -61,7 +61,7 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
     private void StopWatching() => (_pending, _isFaultFree) = (null, false);
 
     /// <summary>Whether a message has been delayed for long, or a node is isolated or blocked on its disk.</summary>
-    /// <remarks>Any message may wait for one tick of each of its two nodes, which is long if there are few heartbeats per timeout.</remarks>
+    /// <remarks>Any message may wait for one tick of each of its two nodes, which is long with few heartbeats per timeout.</remarks>
     private bool IsDelayed() => c.Cluster.Nodes.Held.Any(burst => burst.WaitedNs > Math.Max(MaxDelayNs(c), 2 * c.Profile.TickNs))
         || c.All.Any(node => !node.IsPresent || c.Cluster.Nodes.HeldDiskCall(node.Name) is not null);
 

@@ -34,7 +34,7 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     /// <summary>The tests that were repeated on a new cluster after their reused cluster had failed.</summary>
     private readonly HashSet<RuleTest> _repeated = [];
 
-    /// <summary>The tests that are to confirm a failure which <see cref="Triggers.SuggestsWriteBack"/>, and so must not have that.</summary>
+    /// <summary>The tests that confirm a failure which <see cref="Triggers.SuggestsWriteBack"/>, and so must not have that.</summary>
     private readonly HashSet<RuleTest> _withoutWriteBack = [];
 
     private int _extraTrials;

@@ -179,7 +179,7 @@ public sealed record Plan
     /// <summary>Whether the nodes' disks have ext4's default mount options, with which a power cut loses less.</summary>
     public bool Ext4Defaults { get; init; }
 
-    /// <summary>Whether the nodes' disks are synced once after the first start, so that no power cut loses the files of that start.</summary>
+    /// <summary>Whether the nodes' disks are synced once after the first start, so that no power cut loses its files.</summary>
     public bool WriteBack { get; init; }
 
     /// <summary>The situations that the paced schedule sets up only after all others; null for none.</summary>
