@@ -74,7 +74,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
         if (IsStandalone && result.IsSetUp && abandoned is not null)
             result = NotSetUp(Ledger.Describe(abandoned));
         var majority = cluster.Abilities.Voters < c.All.Length ? null : (c.QuorumProblem?.Text ?? c.Profile.MajorityProblem);
-        var cutOffStall = _finding is null && CanBlame && c.OpenStall is { } stall ? $"the time was up during a stall: {stall}" : null;
+        var cutOffStall = _finding is null && CanBlame && c.OpenStall is { } stall ? $"it was stopped during a stall: {stall}" : null;
         Result = result with
         {
             HasReachedTest = HasBegun,

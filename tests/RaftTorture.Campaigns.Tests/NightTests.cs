@@ -180,13 +180,12 @@ public class NightTests : ValidationFixture
         Assert.That(first.Select(night => night.Ended.SelectMany(each => each.Case.Replays).Single().Signature), Is.Unique);
         Assert.That(merged.Validity, Is.EqualTo(Validity.Valid), string.Join('\n', merged.Reservations));
         Assert.That(second.Min(e => e.Search.Case.Seed), Is.GreaterThan(first.SelectMany(e => e.Ended).Max(each => each.Case.Seed)));
-
-        // Every activity needs a fault each night, so one whose classes are all covered repeats one.
-        Assert.That(second.Select(Repeated), Is.All.LessThanOrEqualTo(2));
+        Assert.That(second.Select(Repeated), Is.All.Zero);
         Assert.That(RunShards(PlanOf(5) with { FirstSeed = 99 }).Nights.Select(Repeated), Is.All.GreaterThan(10));
 
-        int Repeated(MemoryNight night) =>
-            night.Episodes.Where(each => each.HasTargets).Take(20).Count(e => WasCovered(e, merged.Coverage));
+        // A cluster of four nodes gets only the faults that need it. They are few, so one night can cover all those of an activity.
+        int Repeated(MemoryNight night) => night.Episodes.Where(each => each is { HasTargets: true, MinNodes: Episode.NodeCount })
+            .Take(20).Count(each => WasCovered(each, merged.Coverage));
     }
 
     [Test]

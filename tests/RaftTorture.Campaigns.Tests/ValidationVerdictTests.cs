@@ -142,7 +142,7 @@ public class ValidationVerdictTests : ValidationFixture
     {
         var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => TimeSpan.Zero) { ExtraSlots = 1 };
         var check = schedule.TakeNext([], limit: 1)!;
-        schedule.Add(check, Tested(check));
+        schedule.Add(check, ScriptedPlayer.Valid(check));
         var search = schedule.TakeNext([], limit: 1)!;
         var rules = schedule.TakeNext([search], limit: 1)!;
         schedule.Add(rules, Tested(rules, Held));

@@ -68,6 +68,30 @@ internal sealed class KnownBugTests
         Assert.That((first.KnownBug is not null, second.KnownBug is not null), Is.EqualTo((true, isKnownBugNext)));
     }
 
+    [TestCase(true)]
+    [TestCase(false)]
+    public void An_activity_keeps_its_priority_if_only_its_known_tests_have_missed(bool isKnownBug)
+    {
+        var counted = RunEpisodes(Operated, "failover/unsent clients=2").Trial.Outcomes.Single();
+        var tally = new ActivityTally(counted.Episode.Activity, new HashSet<string>());
+        var counting = tally.CreateCounting();
+        tally.Take(counting);
+        tally.End(counting, counted with { Episode = counting }, elapsedNs: 1, Operated.Measure());
+        var missed = new Episode(tally.Activity, [tally.Faults[0]])
+        {
+            Start = counting.Start,
+            KnownBug = isKnownBug ? KnownBugTest.All[0] : null,
+        };
+
+        for (var attempt = 0; attempt < 4; attempt++)
+        {
+            tally.Take(missed);
+            tally.End(missed, new(missed, WhyNot: "the step did not come"), elapsedNs: 1, Operated.Measure());
+        }
+
+        Assert.That((tally.IsWaiting, tally.Classes.Sum(each => each.Misses)), Is.EqualTo((isKnownBug, isKnownBug ? 0 : 4)));
+    }
+
     [Test]
     public void A_resumed_search_keeps_the_results_and_does_not_repeat_those_tests()
     {

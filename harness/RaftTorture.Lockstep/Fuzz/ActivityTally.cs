@@ -177,7 +177,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
             each.WasMasked = true;
         if (!episode.CountsSteps)
         {
-            _misses += outcome.WhyNot is null ? 0 : 1;
+            _misses += outcome.WhyNot is null || episode.KnownBug is not null ? 0 : 1;
             NoteMisses(episode, outcome);
         }
         else if (outcome.WhyNot is not null)
@@ -216,14 +216,14 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
 
     /// <summary>
     /// Records the faults that were not triggered. Only the first counts as a miss, because earlier faults may have removed the step of a
-    /// later one.
+    /// later one. The test of a known bug needs its own timing, so its misses say nothing about a class or the activity.
     /// </summary>
     private void NoteMisses(Episode episode, EpisodeOutcome outcome)
     {
         var hit = ClassesOf(episode, outcome.WhyNot is null ? outcome.Hits : []).ToHashSet();
         foreach (var (index, each) in ClassesOf(episode, episode.Faults).Index().Where(each => !hit.Contains(each.Item)))
         {
-            if (index == 0)
+            if (index == 0 && episode.KnownBug is null)
                 each.Misses++;
             else
                 (each.Turns, each.WasSkipped) = (each.Turns - 1, true);
