@@ -8,7 +8,7 @@ namespace RaftTorture.Lockstep;
 internal sealed class LearnerCheck(Conductor c, Member leader, Member learner, MemberList list, OpenChange? change)
 {
     /// <summary>How long the leader gets for a request, in election timeouts. It must not step down for lack of a majority yet.</summary>
-    private const double RequestElections = 0.3;
+    private const double RequestElections = 0.2;
 
     private readonly Member[] _followers = [.. list.Voters.Select(c.Named).Except([leader])];
 
@@ -17,8 +17,8 @@ internal sealed class LearnerCheck(Conductor c, Member leader, Member learner, M
     {
         c.WriteUntilOk(leader, [.. _followers, learner], LongestTimeout); // The learner must be up to date to acknowledge anything.
         c.EqualizeLogs(leader);
-        var hasLease = ReadsAlone();
         RequireNoCommit();
+        var hasLease = ReadsAlone();
         if (_followers.Length > 1 && c.TryAwaitWrite(_followers, [leader, .. _followers], change) is { } successor)
         {
             if (!hasLease)
@@ -30,14 +30,15 @@ internal sealed class LearnerCheck(Conductor c, Member leader, Member learner, M
         c.AddToTimeline("All nodes are connected again.");
     }
 
-    /// <summary>Whether the leader answers a read without any message, as with a lease.</summary>
+    /// <summary>
+    /// Whether the leader answers a read without any message, as with a lease. No voter may reach it afterwards, because that could give
+    /// it a lease that it did not have here.
+    /// </summary>
     private bool ReadsAlone()
     {
         var read = c.Clients.Read(leader, Clients.UnreadKey);
         var isAnswered = c.Drive(leader, [], () => !read.IsOpen, RequestElections);
-        c.Drive(leader, c.Others(leader), () => !read.IsOpen);
         c.Clients.Abandon(read);
-        c.EqualizeLogs(leader);
         return isAnswered;
     }
 

@@ -109,8 +109,11 @@ internal sealed class Conductor
     /// <summary>Whether the user has set <see cref="LivenessNs"/>. Otherwise <see cref="StallCheck"/> extends it.</summary>
     public bool HasGivenLimit { get; }
 
-    /// <summary>The liveness limit on the nodes' clocks, which is longer for a system with a long election timeout.</summary>
-    public long StallLimitNs => Math.Max(LivenessNs, 15 * Profile.ElectionNs);
+    /// <summary>
+    /// The liveness limit on the nodes' clocks, which is longer for a system with long timeouts. A leader that is slow to step down
+    /// may be as slow to abandon a leadership transfer.
+    /// </summary>
+    public long StallLimitNs => Math.Max(LivenessNs, (15 * Profile.ElectionNs) + (Profile.StepDownNs ?? 0));
 
     /// <summary>What the current action waits for, as in "n2 to win an election".</summary>
     public string Awaited { get; set; } = "the cluster to start";
