@@ -190,12 +190,14 @@ internal sealed class EpisodeTableTests
         Assert.That((finding.Failure.Episodes[^1].HasRestart, finding.Repeated.Failures), Is.EqualTo((true, 3)));
     }
 
-    [Test]
-    public void A_node_that_forgets_members_in_its_snapshot_is_found()
+    /// <summary>If the node that forgets is the leader, the change never appears in its list.</summary>
+    [TestCase("members/join: snapshot-power-cut at end", "lost-members")]
+    [TestCase("members/grow crash=kill: snapshot-power-cut at message 3", "stuck-command")]
+    public void A_node_that_forgets_members_in_its_snapshot_is_found(string episode, string symptom)
     {
-        var search = Search(Operated with { ForgetsJoinedMembers = true }, Operated, "members", episodes: 200);
+        var (verdict, _, _) = RunEpisodes(Operated with { ForgetsJoinedMembers = true }, episode, Operated);
 
-        Assert.That(search.Triage.Findings.Select(finding => finding.Symptom), Does.Contain("lost-members"));
+        Assert.That(Symptoms.Find(verdict)?.Id, Is.EqualTo(symptom), verdict.Summary);
     }
 
     [TestCase(Commands.Transfer, "transfer/equal: power-cut at message 1")]
