@@ -23,27 +23,43 @@ public sealed class ScorecardTests : ScriptFixture
             Copy(name);
         Write("tests/scorecard/causes.json", """
             {"etcd 1.2": [
-              {"kind": "bug", "reported": "#1", "ids": ["a", "b"]}, {"kind": "bug", "ids": ["c"]}, {"kind": "by design", "ids": ["d"]}]}
+              {"kind": "bug", "reported": "#1", "ids": ["a", "b"]}, {"kind": "bug", "ids": ["c"]}, {"kind": "by design", "ids": ["d"]}],
+             "nats 1.2": [
+              {"kind": "in a library", "ids": ["a"]}, {"kind": "bug", "ids": []}, {"kind": "bug", "needs": "--option", "ids": ["c"]},
+              {"kind": "in its documentation", "ids": ["d"]}, {"kind": "in its demo program", "ids": ["e"]}]}
             """);
         FakeTool(Validates);
         FakeResults("v1.2", "valid");
     }
 
-    [TestCase("etcd Version: 1.2", "invalid", "a b d e", "1.2", "1 bug, 1 by design, 1 unexplained", 1)]
-    [TestCase("v1.2", "invalid", "a c", "1.2", "2 bugs", 1)]
-    [TestCase("v1.2", "invalid", "c", "1.2", "1 bug", 0)]
-    [TestCase("v1.3", "invalid", "a d", "1.3", "2 unexplained", 0)]
-    [TestCase("/opt/7.7/etcd, SHA-256 ab", "valid", "", "9.9", "none", 0)]
-    [TestCase("v1.2", "unknown", "", "1.2", "verdict unknown", 0)]
+    [TestCase("etcd Version: 1.2", "invalid", "a b d e", "1.2", "1 of 2", "1 bug, 1 by design, 1 unexplained", 1)]
+    [TestCase("v1.2", "invalid", "a c", "1.2", "2 of 2", "2 bugs", 1)]
+    [TestCase("v1.2", "invalid", "c", "1.2", "1 of 2", "1 bug", 0)]
+    [TestCase("v1.3", "invalid", "a d", "1.3", "0 of 0", "2 unexplained", 0)]
+    [TestCase("/opt/7.7/etcd, SHA-256 ab", "valid", "", "9.9", "0 of 0", "none", 0)]
+    [TestCase("v1.2", "unknown", "", "1.2", "0 of 2", "verdict unknown", 0)]
     public void A_scorecard_row_counts_each_known_cause_of_the_tested_version_once(
-        string reported, string validity, string ids, string version, string findings, int alreadyReported)
+        string reported, string validity, string ids, string version, string knownBugs, string findings, int alreadyReported)
     {
         FakeResults(reported, validity, ids.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 
         var (exitCode, table) = Script("run", "etcd=9.9", "--only", "etcd");
 
-        var row = $"| etcd | {version} | 12 | 30 of 1,000 | 3 | {findings} | {alreadyReported} |";
+        var row = $"| etcd | {version} | 12 | 30 of 1,000 | 3 | {knownBugs} | {findings} | {alreadyReported} |";
         Assert.That((exitCode, table.Split('\n')[2]), Is.EqualTo((0, row)));
+    }
+
+    [TestCase("", 0)]
+    [TestCase("a b", 2)]
+    [TestCase("c", 1)]
+    [TestCase("d e", 0)]
+    public void The_total_counts_only_bugs_that_need_no_special_option(string ids, int found)
+    {
+        FakeResults("v1.2", "invalid", ids.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+
+        var (_, output) = Script("run", "--only", "etcd", "--only", "nats");
+
+        Assert.That(output, Does.Contain($"Found {found} of 4 known bugs, not counting 1 with a special option."));
     }
 
     [TestCase("exit 255", 1)]
