@@ -1,101 +1,166 @@
 #!/usr/bin/python3
-"""A client of one MongoDB node for raft-torture's line protocol. Each key is a document."""
-import json
-import sys
-from typing import Any, Optional
+"""A client of one MongoDB node for raft-torture's line protocol. Each key is a document.
 
-from pymongo import MongoClient, errors
-from pymongo.collection import Collection
-from pymongo.read_concern import ReadConcern
-from pymongo.write_concern import WriteConcern
+It speaks the wire protocol itself, because lockstep would wait for a driver to react on its monitoring connections.
+"""
+import json
+import select
+import socket
+import struct
+import sys
+from typing import Any
+
+import bson
+
+Document = dict[str, Any]
 
 # The default is 10 s, with which a run would see few elections.
 ELECTION_TIMEOUT_MS = 2000
 
+# The tests need a new primary that commits with one secondary. By default it first waits for entries that the others may have, and a
+# secondary may replicate from another secondary.
+SETTINGS = {
+    "electionTimeoutMillis": ELECTION_TIMEOUT_MS, "heartbeatIntervalMillis": ELECTION_TIMEOUT_MS // 5,
+    "catchUpTimeoutMillis": 0, "catchUpTakeoverDelayMillis": -1, "chainingAllowed": False,
+}
+
 UPDATES = {"W": "$set", "ADD": "$addToSet", "APPEND": "$push", "INCREMENT": "$inc"}
 READS = ("R", "READ-SET", "READ-LIST", "READ-COUNTER")
+ON_ANY_NODE = {"$readPreference": {"mode": "nearest"}}
+OP_MSG = 2013
+PRIMARY, SECONDARY = 1, 2
 
 
-def connect(address: str) -> MongoClient:
-    """Connects to this node alone. The driver must not repeat anything, because the harness records each attempt."""
-    return MongoClient(address, directConnection=True, retryWrites=False, retryReads=False, serverSelectionTimeoutMS=1000)
+class ServerError(Exception):
+    """The node has responded with an error."""
+
+
+class Node:
+    """One connection, which is opened again after an error. No command is sent twice, because the harness records each attempt."""
+
+    def __init__(self, address: str) -> None:
+        self.address = address
+        self.stream: Any = None
+
+    def connect(self) -> None:
+        """An idle connection is readable only if the node has closed it."""
+        if self.stream is None or select.select([self.stream], [], [], 0)[0]:
+            host, port = self.address.rsplit(":", 1)
+            self.stream = socket.create_connection((host, int(port)))
+
+    def ask(self, command: Document, database: str = "admin") -> Document:
+        self.connect()
+        stream, self.stream = self.stream, None
+        body = bson.BSON.encode({**command, "$db": database})
+        stream.sendall(struct.pack("<iiiiIB", 21 + len(body), 0, 0, OP_MSG, 0, 0) + body)
+        length = int.from_bytes(stream.recv(4, socket.MSG_WAITALL), "little")
+        rest = stream.recv(length - 4, socket.MSG_WAITALL) if length else b""
+        if len(rest) != length - 4:
+            raise ConnectionError("the connection was closed")
+        self.stream = stream
+        reply: Document = bson.BSON(rest[17:]).decode()
+        errors = [reply] if not reply["ok"] else [*reply.get("writeErrors", []), reply.get("writeConcernError")]
+        if error := next(filter(None, errors), None):
+            raise ServerError(f"{error.get('codeName', error.get('code'))}: {error.get('errmsg')}")
+        return reply
+
+
+class Documents:
+    """The collection of the tests, on one node."""
+
+    def __init__(self, node: Node, is_majority: bool) -> None:
+        self.node = node
+        self.write_concern = {"w": "majority" if is_majority else 1}
+        self.read_options = {"readConcern": {"level": "linearizable" if is_majority else "local"}}
+
+    def read(self, key: str, is_local: bool = False) -> str:
+        options = {"readConcern": {"level": "majority"}, **ON_ANY_NODE} if is_local else self.read_options
+        command = {"find": "documents", "filter": {"_id": key}, "maxTimeMS": 2500, **options}
+        found = self.node.ask(command, "test")["cursor"]["firstBatch"]
+        if not found:
+            return "NIL"
+        return "OK " + (found[0]["value"] if isinstance(found[0]["value"], str) else json.dumps(found[0]["value"]))
+
+    def update(self, query: Document, change: Document, upsert: bool) -> Document:
+        updates = [{"q": query, "u": change, "upsert": upsert}]
+        return self.node.ask({"update": "documents", "updates": updates, "writeConcern": self.write_concern}, "test")
+
+    def compare_and_set(self, key: str, expected: str, value: str) -> str:
+        """An update that matches nothing is no linearizable read. So a miss is reported only with what a read finds afterwards."""
+        if expected == "NIL":
+            is_done = "upserted" in self.update({"_id": key}, {"$setOnInsert": {"value": value}}, upsert=True)
+        else:
+            is_done = self.update({"_id": key, "value": expected}, {"$set": {"value": value}}, upsert=False)["n"] > 0
+        if is_done:
+            return "OK"
+        found = self.read(key).removeprefix("OK ")
+        return "FAIL no match" if found == expected else f"MISS {found}"
+
+    def perform(self, verb: str, arguments: list[str]) -> str:
+        if verb in READS:
+            return self.read(arguments[0])
+        if verb == "C":
+            return self.compare_and_set(*arguments)
+        self.update({"_id": arguments[0]}, {UPDATES[verb]: {"value": 1 if verb == "INCREMENT" else arguments[1]}}, upsert=True)
+        return "OK"
+
+
+class Status:
+    """The oplog has timestamps instead of indexes, so the applied index is the number of committed writes in it."""
+
+    def __init__(self, node: Node) -> None:
+        self.node = node
+        self.applied = 0
+        self.counted_until = bson.Timestamp(0, 0)
+
+    def read(self) -> str:
+        status = self.node.ask({"replSetGetStatus": 1})
+        role = f"{'LEADER' if status['myState'] == PRIMARY else 'FOLLOWER'} {status['term']}"
+        if status["myState"] not in (PRIMARY, SECONDARY):
+            return role
+        committed = min(status["optimes"][name]["ts"] for name in ("lastCommittedOpTime", "appliedOpTime"))
+        if committed > self.counted_until:
+            query = {"ns": "test.documents", "ts": {"$gt": self.counted_until, "$lte": committed}}
+            self.applied += self.node.ask({"count": "oplog.rs", "query": query, **ON_ANY_NODE}, "local")["n"]
+            self.counted_until = committed
+        return f"{role} {self.applied}"
 
 
 def initiate(address: str, members: str) -> None:
-    client = connect(address)
+    node = Node(address)
     try:
-        client.admin.command("replSetInitiate", {
-            "_id": "test",
-            "members": [{"_id": number, "host": host} for number, host in enumerate(members.split(","))],
-            "settings": {"electionTimeoutMillis": ELECTION_TIMEOUT_MS, "heartbeatIntervalMillis": ELECTION_TIMEOUT_MS // 5},
-        })
-    except errors.OperationFailure as failure:
-        if failure.details.get("codeName") != "AlreadyInitialized":
+        hosts = [{"_id": number, "host": host} for number, host in enumerate(members.split(","))]
+        node.ask({"replSetInitiate": {"_id": "test", "members": hosts, "settings": SETTINGS}})
+    except ServerError as failure:
+        if not str(failure).startswith("AlreadyInitialized"):
             raise
-    states = [member["stateStr"] for member in client.admin.command("replSetGetStatus")["members"]]
+    states = [member["stateStr"] for member in node.ask({"replSetGetStatus": 1})["members"]]
     if set(states) - {"SECONDARY"} != {"PRIMARY"}:
         sys.exit(f"the members are {states}")
 
 
-def read(documents: Collection, key: str) -> str:
-    document = documents.find_one({"_id": key}, max_time_ms=2500)
-    if document is None:
-        return "NIL"
-    return "OK " + (document["value"] if isinstance(document["value"], str) else json.dumps(document["value"]))
-
-
-def compare_and_set(documents: Collection, key: str, expected: str, value: str) -> str:
-    """An update that matches nothing is no linearizable read. So a miss is reported only with what a read finds afterwards."""
-    if expected == "NIL":
-        documents.insert_one({"_id": key, "value": value})
-    elif not documents.update_one({"_id": key, "value": expected}, {"$set": {"value": value}}).matched_count:
-        found = read(documents, key).removeprefix("OK ")
-        return "FAIL no match" if found == expected else f"MISS {found}"
-    return "OK"
-
-
-def perform(documents: Collection, verb: str, arguments: list[str]) -> str:
-    if verb in READS:
-        return read(documents, arguments[0])
-    if verb == "C":
-        return compare_and_set(documents, *arguments)
-    value: Any = 1 if verb == "INCREMENT" else arguments[1]
-    documents.update_one({"_id": arguments[0]}, {UPDATES[verb]: {"value": value}}, upsert=True)
-    return "OK"
-
-
-def role(client: MongoClient) -> str:
-    status = client.admin.command("replSetGetStatus")
-    return f"{'LEADER' if status['myState'] == 1 else 'FOLLOWER'} {status['term']}"
-
-
-def primary_of(client: MongoClient) -> Optional[str]:
-    return client.admin.command("isMaster").get("primary")
-
-
-def serve(address: str, concern: str) -> None:
+def serve(address: str, concern: str, members: str) -> None:
     """Sends each operation to the node that its own node takes for the primary, so that a deposed primary keeps some clients."""
-    clients = {address: connect(address)}
-    is_majority = concern == "majority"
+    nodes = {each: Node(each) for each in members.split(",")}
+    status = Status(nodes[address])
     for line in sys.stdin:
         verb, *arguments = line.split()
         is_sent = False
         try:
             if verb == "L":
-                answer = role(clients[address])
-            elif (primary := primary_of(clients[address])) is None:
+                answer = status.read()
+            elif verb == "READ-LOCAL":
+                answer = Documents(nodes[address], is_majority=True).read(arguments[0], is_local=True)
+            elif verb == "STEP-DOWN":
+                nodes[address].ask({"replSetStepDown": 2, "secondaryCatchUpPeriodSecs": 2})
+                answer = "OK"
+            elif (primary := nodes[address].ask({"hello": 1}).get("primary")) is None:
                 answer = "FAIL no primary"
             else:
-                clients[primary] = clients.get(primary) or connect(primary)
-                documents = clients[primary].test.get_collection(
-                    "documents",
-                    write_concern=WriteConcern("majority" if is_majority else 1),
-                    read_concern=ReadConcern("linearizable" if is_majority else "local"))
+                nodes[primary].connect()
                 is_sent = True
-                answer = perform(documents, verb, arguments)
-        except (errors.DuplicateKeyError, errors.ServerSelectionTimeoutError) as failure:
-            answer = f"FAIL {failure}"
-        except errors.PyMongoError as failure:
+                answer = f"@n{list(nodes).index(primary) + 1} {Documents(nodes[primary], concern == 'majority').perform(verb, arguments)}"
+        except (OSError, ServerError) as failure:
             answer = f"{'INFO' if is_sent else 'FAIL'} {failure}"
         print(" ".join(answer.split()), flush=True)
 
