@@ -190,6 +190,14 @@ internal sealed class EpisodeTableTests
         Assert.That((finding.Failure.Episodes[^1].HasRestart, finding.Repeated.Failures), Is.EqualTo((true, 3)));
     }
 
+    [Test]
+    public void A_setup_waits_for_a_follower_that_turns_to_a_new_leader_on_its_own_timer()
+    {
+        var (verdict, _, _) = RunEpisodes(Plain with { PullsAfterMs = 50 }, "catch-up/deposed", Plain);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+    }
+
     /// <summary>If the node that forgets is the leader, the change never appears in its list.</summary>
     [TestCase("members/join: snapshot-power-cut at end", "lost-members")]
     [TestCase("members/grow crash=kill: snapshot-power-cut at message 3", "stuck-command")]

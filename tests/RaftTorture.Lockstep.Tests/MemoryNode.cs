@@ -267,6 +267,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             && NowMs - (_limitedSinceMs ??= NowMs) < system.SnapshotLimitMs;
         isRefused |= _startedMs > system.IgnoresEntriesAfterMs && message.Term == _termAtStart
             && message is Message.AppendEntries { Entries.Length: > 0 } or Message.InstallSnapshot;
+        isRefused |= message is Message.AppendEntries { Entries.Length: > 0 } && NowMs - _votedMs < system.PullsAfterMs;
         isRefused |= system.IgnoresOldPreVotes && message is Message.RequestVote { IsPreVote: true } && message.Term < Replica.Term;
         if (message is Message.InstallSnapshot)
             State.ReceiveSnapshot(cluster.History.Where(e => e is { F: Functions.Write, Value: Value.Nil }).Select(e => e.Key!));

@@ -240,6 +240,9 @@ internal sealed record MemorySystem(string Name)
     /// </summary>
     public int RemovalPollMs { get; init; }
 
+    /// <summary>A follower accepts entries from a leader only this long after it has voted for it, as if it pulled them.</summary>
+    public int PullsAfterMs { get; init; }
+
     /// <summary>A leader demotes a voter that is silent for this long, and promotes it again once it has replied for 5 s.</summary>
     public int? DemotesAfterMs { get; init; }
 

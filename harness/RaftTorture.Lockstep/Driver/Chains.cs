@@ -65,8 +65,14 @@ internal sealed class Chains(Conductor c)
 
     /// <inheritdoc cref="TryExtend"/>
     /// <exception cref="SetupFailedException">The leader does not commit them.</exception>
-    public void Extend(Member leader, Member[] followers, int count, int bytes = 0) => SetupFailedException.Require(
-        TryExtend(leader, followers, count, bytes), $"{leader} did not commit {count} writes with {Member.Names(followers)}");
+    public void Extend(Member leader, Member[] followers, int count, int bytes = 0)
+    {
+        // A follower that pulls its entries may turn to a new leader only on its own timer. The longer wait advances its clock too.
+        var isCommitted = TryExtend(leader, followers, count, bytes)
+            || (leader.Leads && c.WriteUntilOk(leader, followers, 4 * SystemProfile.LongestTimeout)
+                && TryExtend(leader, followers, count, bytes));
+        SetupFailedException.Require(isCommitted, $"{leader} did not commit {count} writes with {Member.Names(followers)}");
+    }
 
     /// <summary>Sends the next link of the first <paramref name="width"/> chains, and does not wait for the responses.</summary>
     /// <param name="delete">A delete to send in the same step; null for none.</param>
