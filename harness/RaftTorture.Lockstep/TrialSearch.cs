@@ -13,6 +13,9 @@ internal abstract class TrialSearch
     /// <inheritdoc cref="ClusterCost.HasCostlyStarts"/>
     public bool HasCostlyStarts { get; set; }
 
+    /// <summary>Whether other work needs the machine, so that each cluster ends after its current test.</summary>
+    public bool IsPaused { get; set; }
+
     public abstract Ledger Ledger { get; }
 
     /// <summary>Whether there is a finding that needs no further trial.</summary>

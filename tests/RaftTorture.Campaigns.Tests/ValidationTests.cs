@@ -1,9 +1,11 @@
+using System.Text.Json;
 using System.Xml.Linq;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Methods;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
+using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Plans;
 
@@ -574,6 +576,32 @@ public class ValidationTests : ValidationFixture
         var (result, _) = await cases.PlayAsync(rules, new CancellationToken(canceled: true));
 
         Assert.That(schedule.Add(rules, result!)!.Sentence, Is.EqualTo(sentence));
+    }
+
+    [TestCase(0.05, 2)]
+    [TestCase(1e6, 1)]
+    public async Task An_operation_test_waits_for_the_rules_only_if_the_machine_is_too_small(double startSeconds, int startedBesideRules)
+    {
+        var directory = CampaignDirectory.At(Folder.FullName, new(Campaign, "", Shard.Whole));
+        var subject = new ValidationSubject(new Plan { Seed = 1 }, system: null, plan => plan) { WhyNoLockstep = null };
+        var report = new MethodReport(new(0, Validity.Valid)) { Habits = new() { IsMeasured = true, Cost = new(startSeconds, 0.002) } };
+        var started = 0;
+        var cases = new ValidationCases(subject, directory, (_, files, _) =>
+        {
+            started++;
+            File.WriteAllText(Path.Combine(files.Path, "method-result.json"), JsonSerializer.Serialize(report, RunJson.Line));
+            return Task.FromResult<string?>(null);
+        });
+        var search = CampaignCase.Of(Campaign).First(each => each.Method == Method.Fuzz) with { TimeLimitSeconds = 5 };
+        await cases.PlayAsync(search, CancellationToken.None);
+        cases.Follow(new() { HasTwoSweeps = true });
+
+        var operation = cases.PlayAsync(search with { Method = Method.Operations, Operation = "single-node" }, CancellationToken.None);
+
+        Assert.That(started, Is.EqualTo(startedBesideRules));
+        cases.Follow(new());
+        await operation;
+        Assert.That(started, Is.EqualTo(2));
     }
 
     [Test]

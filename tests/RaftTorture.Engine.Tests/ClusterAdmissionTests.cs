@@ -10,7 +10,7 @@ public sealed class ClusterAdmissionTests
     [TestCase(0, 0, 4, 2, 4, Description = "not measured yet")]
     [TestCase(0.05, 0.002, 4, 2, 4, Description = "like etcd")]
     [TestCase(1.2, 0.004, 2, 1, 3, Description = "like DotNext")]
-    [TestCase(10, 0.02, 2, 1, 3)]
+    [TestCase(10, 0.02, 2, 0, 3, Description = "like RabbitMQ")]
     public void Expensive_nodes_get_fewer_clusters(double startSeconds, double stepSeconds, int rules, int beside, int alone)
     {
         var admission = new ClusterAdmission(TwoCores, new(startSeconds, stepSeconds));

@@ -5,6 +5,18 @@ namespace RaftTorture.Engine.Tests;
 public sealed class TrialAdmissionTests
 {
     [Test]
+    public async Task No_job_has_its_turn_until_there_is_capacity_again()
+    {
+        var capacity = 0;
+        var turn = new TrialAdmission(() => Volatile.Read(ref capacity)).AwaitTurnAsync(job: 0, CancellationToken.None);
+        Assert.That(turn.IsCompleted, Is.False);
+
+        Volatile.Write(ref capacity, 1);
+
+        Assert.That(await turn, Is.True);
+    }
+
+    [Test]
     public async Task A_node_that_never_becomes_ready_alone_is_not_retried_and_the_machine_is_not_blamed()
     {
         var (admission, attempts) = (new TrialAdmission(() => 4), 0);

@@ -39,6 +39,17 @@ internal sealed class CostlyStartTests
     }
 
     [Test]
+    public void A_paused_search_ends_its_cluster_after_one_episode([Values] bool isPaused)
+    {
+        var system = Plain with { StartSeconds = 2 };
+        var search = new FuzzSearch(Three, new EpisodeSearch(Activity.Select(["catch-up"]), seed: 1)) { IsPaused = isPaused };
+
+        MemoryCluster.Sweep(search, _ => system, system.Measure(), (_, _) => true, elapsedShare: 0);
+
+        Assert.That(search.Episodes.Episodes, isPaused ? Is.EqualTo(1) : Is.GreaterThan(1));
+    }
+
+    [Test]
     public void A_failure_on_a_reused_cluster_is_still_confirmed_on_a_new_one()
     {
         var (search, plans) = RunRules(Plain.With("Q03") with { StartSeconds = 2 }, "durable-term", "first-read");

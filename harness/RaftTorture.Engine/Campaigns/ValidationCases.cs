@@ -42,6 +42,10 @@ public sealed class ValidationCases(
 
     private BaselineReplays Comparisons { get; } = new(directory.Identity.Plan);
 
+    /// <summary>Whether the search pauses for the rules or the replays. An operation test then waits for them too.</summary>
+    private bool AreRulesFirst => _profile is { } profile
+        && new ClusterAdmission(MachineCapacity.Read(), profile.Cost).LimitFor(isSearch: true, _orders, maxJobs) == 0;
+
     private string SharedPath => directory.In("calibration.json");
 
     /// <summary>Shrinks the findings of paced runs; null if that is not possible.</summary>
@@ -60,6 +64,8 @@ public sealed class ValidationCases(
         if (IsSweep(each) && subject.WhyNoLockstep is { } why)
             return (MethodRun.LeftOut(each, why), Overload.None);
         each = await AfterCalibrationAsync(each);
+        while (each is { Method: Method.Operations, Known: null } && AreRulesFirst && !interrupt.IsCancellationRequested)
+            await Task.Delay(TrialAdmission.PollInterval, CancellationToken.None);
         var (result, report, path) = await RunAsync(each, subject, interrupt);
         if (report?.Habits is { } learned)
             Share(() => _profile = learned);

@@ -23,7 +23,11 @@ internal sealed record ClusterAdmission(MachineCapacity Machine, ClusterCost Cos
     public int RulesBesideSearch => Math.Min(((2 * Total) + 1) / 3, Machine.RuleClustersBesideSearch);
 
     /// <summary>The limit for the search of a validation while its rules or replays are running.</summary>
-    public int SearchBesideRules => Math.Max(1, Math.Min(Total - RulesBesideSearch, Machine.LockstepClusters / 2));
+    public int SearchBesideRules =>
+        IsMachineTooSmall ? 0 : Math.Max(1, Math.Min(Total - RulesBesideSearch, Machine.LockstepClusters / 2));
+
+    /// <summary>Whether so few tests fit into a budget that the rules must have the machine to themselves to decide anything.</summary>
+    public bool IsMachineTooSmall => Cost.FirstTestSeconds > FirstTestSeconds * Machine.Cores;
 
     /// <summary>The limit for a validation's search after its rules. A real-time test of expensive nodes counts as a cluster.</summary>
     public int SearchBesideRuns => Math.Max(1, Alone - (Cost.HasCostlyStarts ? 1 : 0));
@@ -47,7 +51,7 @@ internal sealed record ClusterAdmission(MachineCapacity Machine, ClusterCost Cos
     public string? Warning(bool wasOverloaded) =>
         Cost.WasMachineBusy || wasOverloaded
             ? "The machine is too busy: the nodes had to wait for a core, so fewer tests ran. Stop other work, or use more cores."
-        : Cost.FirstTestSeconds > FirstTestSeconds * Machine.Cores
+        : IsMachineTooSmall
             ? $"The machine is too small for this system: a new cluster and one test need {Cost.FirstTestSeconds:0} s of CPU time, "
                 + "so few tests ran. Use more cores, or a build that starts faster."
         : null;

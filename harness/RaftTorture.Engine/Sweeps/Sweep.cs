@@ -308,7 +308,10 @@ public abstract class Sweep
     private void Enter(Action<double> action)
     {
         lock (_gate)
+        {
+            Search.IsPaused = _admission.Limit == 0;
             action(ElapsedShare);
+        }
     }
 
     private RunDirectory CreateDirectory()

@@ -242,7 +242,7 @@ internal sealed class FuzzSearch(
             Episode? next = null;
             Enter(share =>
             {
-                next = episodes.Continue(batch, last, trial!.Conductor, mayGoOn: MaySearch(share));
+                next = episodes.Continue(batch, last, trial!.Conductor, mayGoOn: MaySearch(share) && !IsPaused);
                 trial.Conductor.KnownStalls = [.. _stalls];
             });
             return next;
