@@ -59,7 +59,7 @@ class Node:
             raise ConnectionError("the connection was closed")
         self.stream = stream
         reply: Document = bson.BSON(rest[17:]).decode()
-        errors = [reply] if not reply["ok"] else [*reply.get("writeErrors", []), reply.get("writeConcernError")]
+        errors = [reply] if not reply["ok"] else [*reply.get("writeErrors", []), reply.get("writeConcernError", {})]
         if error := next(filter(None, errors), None):
             raise ServerError(f"{error.get('codeName', error.get('code'))}: {error.get('errmsg')}")
         return reply
