@@ -98,7 +98,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     /// <summary>When a node first answered a request for each key.</summary>
     public Dictionary<string, long> FirstUsedMs { get; } = [];
 
-    public bool WritesBack { get; init; }
+    public bool WritesBack { get; set; }
 
     public long SleptNs { get; private set; }
 
@@ -382,6 +382,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         CloseAll(node);
         return new(Failure: null, [], isTorn);
     }
+
+    public void WriteBack() => WritesBack = true;
 
     public string? Start(string node, Action tick, StartWatch? watch)
     {

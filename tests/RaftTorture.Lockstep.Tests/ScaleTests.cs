@@ -145,6 +145,12 @@ internal sealed class ScaleTests
     public void Client_sessions_may_expire(string episode) =>
         Assert.That(Run(Operated with { SessionMs = 60 * MinuteMs }, episode), Is.EqualTo((Validity.Valid, "")));
 
+    [TestCase("uptime/idle step=1800")]
+    [TestCase("uptime/follower-down step=1800")]
+    [TestCase("uptime/overflow")]
+    public void A_power_cut_after_ageing_does_not_lose_the_files_of_the_first_start(string episode) =>
+        Assert.That(Run(Operated with { LosesFirstStartFile = true }, episode), Is.EqualTo((Validity.Valid, "")));
+
     [Test]
     public void A_stall_quotes_the_response_to_the_refused_write() => Assert.That(
         RunEpisodes(Operated with { RefusesClientsAfter = (180 * MinuteMs, "410 gone") }, "uptime/idle", Operated).Verdict.Summary,

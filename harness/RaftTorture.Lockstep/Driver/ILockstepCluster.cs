@@ -154,6 +154,9 @@ internal interface ILockstepCluster
     /// <inheritdoc cref="Start" path="/param[@name='tick']|/returns"/>
     string? Join(string node, Action tick);
 
+    /// <summary>Syncs the disks of all nodes, as the kernel's writeback would.</summary>
+    void WriteBack();
+
     /// <summary>Lets real time pass.</summary>
     void Sleep(long ns);
 

@@ -211,6 +211,9 @@ internal sealed partial class Uptime(EpisodeRun run)
             _c.TryCommit(leader, [.. Running.Except([leader])]);
             _expiry.NoteWrites();
         }
+
+        // The kernel's clock has not jumped. A later power cut must not lose what it would have written back long ago.
+        _c.Cluster.WriteBack();
     }
 
     /// <summary>Runs actions that need a node which was down. Its peers may wait as long as the outage before they dial it again.</summary>
