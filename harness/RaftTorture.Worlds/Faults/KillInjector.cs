@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
@@ -13,7 +14,7 @@ namespace RaftTorture.Worlds.Faults;
 internal sealed class KillInjector(
     Func<INode, CancellationToken, Task<TimeSpan>> start, Func<INode, CancellationToken, Task<TimeSpan>>? becomeReady = null)
 {
-    private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(2), PollInterval = TimeSpan.FromMilliseconds(50);
 
     public KillInjector(IStarter starter)
         : this(
@@ -69,8 +70,20 @@ internal sealed class KillInjector(
             return new FaultEffect(false, $"{node.Id} (pid {process.Pid}) is still running {seconds} s after SIGKILL");
         }
 
-        var answers = await node.IsHealthyAsync(cancellation);
+        var answers = await KeepsAnsweringAsync(node, cancellation);
         return new FaultEffect(!answers, $"{node.Id} (pid {process.Pid}) ended with code {await process.Ended}{(answers ? ", but something still answers at its address" : "")}");
+    }
+
+    /// <summary>A start script can end before the server that was killed with it, whose port accepts connections until then.</summary>
+    private static async Task<bool> KeepsAnsweringAsync(INode node, CancellationToken cancellation)
+    {
+        for (var watch = Stopwatch.StartNew(); await node.IsHealthyAsync(cancellation); await Task.Delay(PollInterval, cancellation))
+        {
+            if (watch.Elapsed > ExitTimeout)
+                return true;
+        }
+
+        return false;
     }
 
     /// <summary>

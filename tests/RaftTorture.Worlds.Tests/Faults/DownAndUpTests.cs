@@ -25,6 +25,15 @@ public sealed class DownAndUpTests
         Assert.That(killed.Confirmed, Is.EqualTo(!answers), killed.Evidence);
     }
 
+    [Test]
+    public async Task A_kill_is_confirmed_although_the_port_closes_just_after_the_start_script_has_ended()
+    {
+        var probes = 0;
+        var node = new PaperNode { Serves = () => ++probes == 1, IsGhost = true };
+        var killed = await KillInjector.KillAsync([node], default);
+        Assert.That((killed.Confirmed, probes), Is.EqualTo((true, 2)), killed.Evidence);
+    }
+
     [Test, Slow]
     public async Task A_kill_is_confirmed_although_the_engine_reports_the_exit_seconds_later()
     {
