@@ -198,6 +198,18 @@ internal sealed class EpisodeTableTests
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
     }
 
+    [Test]
+    public void A_new_leader_without_a_no_op_entry_may_delay_reads_until_it_has_committed_a_write()
+    {
+        var system = CorrectForEpisodes.Single(each => each.Name == "no no-op entry") with { HasOperator = true };
+        var episode = Episode.Parse(
+            "transfer/equal clients=2 lag=0: transfer at repeat 2, silent third +34, requests node +1, silent leader +4");
+
+        var (verdict, _, _) = RunEpisodes(system, system.Measure(), [episode], seed: 46);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+    }
+
     /// <summary>If the node that forgets is the leader, the change never appears in its list.</summary>
     [TestCase("members/join: snapshot-power-cut at end", "lost-members")]
     [TestCase("members/grow crash=kill: snapshot-power-cut at message 3", "stuck-command")]

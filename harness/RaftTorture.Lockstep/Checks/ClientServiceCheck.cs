@@ -56,6 +56,10 @@ internal static class ClientServiceCheck
                 break;
             failure = $"{leader} leads{c.ForTerm(leader)}, but {first.Node} neither served nor redirected a {first.Operation.F}"
                 + $"{Clients.ErrorOf(first)}";
+
+            // A leader without a no-op entry cannot confirm a read until a client's write commits in its term (thesis, section 6.4).
+            if (!isWrite)
+                c.WriteUntilOk(leader, c.Others(leader), elections: 1);
             for (var tick = 0; tick < c.Profile.Ticks(1); tick++)
                 Tick();
         }
