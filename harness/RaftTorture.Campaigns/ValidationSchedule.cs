@@ -23,7 +23,8 @@ public interface ICaseSchedule
 /// <remarks>
 /// One search runs from <c>target check</c> to the end of the budget. The finite lists run beside it, in this order: the replays of known
 /// findings, the rules, and the crash points. Real-time tests then use their slots. The operation tests run early, one at a time. The
-/// repeat of an inconclusive test runs alone, so the search ends early enough for it. With one job, the search runs last.
+/// repeat of an inconclusive test runs alone, so the search ends early enough for it.
+/// With one job, the rules run first and the search last.
 /// </remarks>
 public sealed class ValidationSchedule : ICaseSchedule
 {
@@ -241,8 +242,9 @@ public sealed class ValidationSchedule : ICaseSchedule
     {
         var delaysOthers = ExtraSlots < 2 || !RunsSideBySide;
         var hasHadShare = Coverage.Results[Method.Operations].Sum(each => each.Seconds) > OperationsShare * slots * BudgetSeconds;
-        return SpareSeconds <= 0 || (delaysOthers && hasHadShare) || running.Any(each => each.Method == Method.Operations) ? null
-            : _open.Find(each => each.Method == Method.Operations);
+        var delaysRules = slots == 1 && CountOf(Method.Rules) == 0 && Next(Method.Rules) is not null;
+        var mustWait = delaysRules || (delaysOthers && hasHadShare) || running.Any(each => each.Method == Method.Operations);
+        return SpareSeconds <= 0 || mustWait ? null : _open.Find(each => each.Method == Method.Operations);
     }
 
     /// <summary>

@@ -37,7 +37,8 @@ public class ValidationOperationTests : ValidationFixture
     {
         var outcome = await PlayAsync(_ => null);
 
-        Assert.That(Played.Take(4).Select(each => each.Operation), Is.EqualTo([null, "graceful-restart", "single-node", null]));
+        Assert.That(Played[1].Method, Is.EqualTo(Method.Rules));
+        Assert.That(Played.Skip(2).Take(3).Select(each => each.Operation), Is.EqualTo(["graceful-restart", "single-node", null]));
         Assert.That(outcome.Gaps.Where(gap => gap.IsOfOperations).Select(gap => string.Join(' ', gap.Names)),
             Is.EqualTo(["upgrade downgrade", "empty-disk new-address"]));
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
