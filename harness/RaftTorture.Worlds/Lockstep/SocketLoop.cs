@@ -169,7 +169,7 @@ internal sealed class SocketEnd
     public SocketEnd(SocketLoop loop, Socket socket, string? node, Action<byte[]> received)
     {
         (_loop, _socket, _node) = (loop, socket, node);
-        (Local, Remote) = ((IPEndPoint)socket.LocalEndPoint!, socket.RemoteEndPoint as IPEndPoint ?? new(IPAddress.None, 0));
+        (Local, Remote) = ((IPEndPoint)socket.LocalEndPoint!, PeerOf(socket) ?? new(IPAddress.None, 0));
         socket.Blocking = false;
         socket.NoDelay = true;
         loop.Watch(socket, _read = () => Read(received));
@@ -234,6 +234,19 @@ internal sealed class SocketEnd
     {
         _mustClose = true;
         Flush();
+    }
+
+    /// <returns>Null if the connection has been reset, for example because the node exited before it accepted it.</returns>
+    private static IPEndPoint? PeerOf(Socket socket)
+    {
+        try
+        {
+            return socket.RemoteEndPoint as IPEndPoint;
+        }
+        catch (SocketException reset) when (reset.SocketErrorCode == SocketError.NotConnected)
+        {
+            return null;
+        }
     }
 
     private void WakeNode()
