@@ -49,8 +49,9 @@ internal static class EntryText
         $"repeat: {FindingText.PortableCommandOf(finding)}",
     ]);
 
-    /// <summary>Describes a secondary finding of an entry in one paragraph.</summary>
-    public static string AsSymptom(Finding finding) => $"{finding.Id}: {Title(finding)}. {finding.Example.Observation}";
+    /// <summary>Describes a secondary finding of an entry in one paragraph. Its grouping is a guess, and is marked as one.</summary>
+    public static string AsSymptom(Finding finding) =>
+        $"{finding.Id} (may be the same bug): {Title(finding)}. {finding.Example.Observation}";
 
     /// <summary>The one thing to do next, and its command if it has one; null if there is nothing to advise.</summary>
     public static (string Sentence, string? Command)? NextStep(ValidationNews news)
