@@ -56,7 +56,7 @@ public sealed record CampaignCase(int Number, string World, string System, strin
     public IReadOnlyList<string> Tried { get; init; } = [];
 
     /// <summary>For a case of <c>rules</c>: the tests that passed earlier in this validation, and need not run again.</summary>
-    public IReadOnlyList<LedgerEntry> Passed { get; init; } = [];
+    public IReadOnlyList<TestResult> Passed { get; init; } = [];
 
     /// <summary>The ids of expected or explained findings, with which the replays of <c>fuzz</c> compare their failures.</summary>
     public IReadOnlyList<string> Explained { get; init; } = [];

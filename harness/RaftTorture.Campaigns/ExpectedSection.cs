@@ -21,7 +21,7 @@ internal static class ExpectedSection
     {
         var (verdict, plan) = (validation.Verdict, validation.Plan);
         var findings = validation.Findings.Select(each => KeyValuePair.Create(each.Id, each.Expected ?? "open"));
-        var unseen = verdict.Expected.Findings.Where(each => validation.Ids.SeenAs(each.Key) is null);
+        var unseen = verdict.Expected.Findings.Where(each => validation.SeenAs(each.Key) is null);
         var gaps = verdict.Blocked.Where(each => !verdict.IsExpectedGap(each.Name) && !verdict.IsExpectedGap(each.Method))
             .Select(each => KeyValuePair.Create(each.Name, each.Findings.SequenceEqual([each.Name])
                 ? "it fails, and no test without its decisive action has confirmed the cause"
@@ -37,8 +37,7 @@ internal static class ExpectedSection
         var isFixed = validation.Known.FirstOrDefault(each => each.Signature == id) is { } known
             ? validation.Replays.IsFixed(known)
             : validation.Coverage.Rules.Any(rule => rule.Name == id && rule.HasPassed);
-        return validation.Ids.NewIdOf(id) is { } today ? $"{id} is now called {today}: list the new id, which is more specific"
-            : validation.Ids.SeenAs(id) is not null || (validation.IsRetest && !isFixed) ? null
+        return validation.SeenAs(id) is not null || (validation.IsRetest && !isFixed) ? null
             : isFixed ? $"{id} no longer reproduces: remove it from the expected findings"
             : $"{id} was not seen, but it has not been replayed often enough to count as fixed";
     }

@@ -25,7 +25,7 @@ public sealed record MethodResult
 
     /// <summary>The outcome of each test. If it is null, <see cref="ValidationLedger"/> derives it from the other fields.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyList<LedgerEntry>? Ledger { get; init; }
+    public IReadOnlyList<TestResult>? Ledger { get; init; }
 
     /// <summary>At least one occurrence of each distinct failure.</summary>
     [JsonPropertyName("sightings")]

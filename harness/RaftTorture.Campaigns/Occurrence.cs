@@ -26,17 +26,6 @@ public sealed record Occurrence(string Where, LikelyCause Cause, IReadOnlyList<s
     /// <summary>The symptom that was observed, and the trigger if that was tested.</summary>
     public string Title { get => field ?? Cause.Sentence; init; }
 
-    /// <summary>The ids that earlier versions gave it, which target files and trends may still have.</summary>
-    public IReadOnlyList<string> FormerIds { get => field ?? [FormerId ?? Cause.Id]; init; }
-
-    /// <summary>The single former id that journals of earlier versions have.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? FormerId { get; init; }
-
-    /// <summary>A field in journals of earlier versions, which is kept but not used.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyList<string>? ExplainedBy { get; init; }
-
     /// <summary>What is known of the events that the failure needs; null in journals of earlier versions.</summary>
     public TriggerEvidence? Trigger { get; init; }
 

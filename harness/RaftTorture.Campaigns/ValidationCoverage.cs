@@ -18,7 +18,7 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
     public IReadOnlyList<TestedItem> Rules => field ??= Merge(Method.Rules);
 
     /// <summary>The test cases of rules that have passed, and have not been inconclusive since.</summary>
-    public IEnumerable<LedgerEntry> PassedRuleCases => ledger[Method.Rules].Entries.Where(entry =>
+    public IEnumerable<TestResult> PassedRuleCases => ledger[Method.Rules].Entries.Where(entry =>
         entry.Outcome is TrialOutcome.Passed { CountsForSubject: true }
         && ledger[Method.Rules].InconclusiveOf(entry.Subject).All(open => open.Trial != entry.Trial));
 

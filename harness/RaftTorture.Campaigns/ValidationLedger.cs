@@ -30,7 +30,7 @@ internal sealed class ValidationLedger
         Combined = new(MainMethods.SelectMany(method => this[method].Entries));
         Occurrences = lines.OrderBy(each => each.Case.Number)
             .SelectMany(each => OccurrencesOf(each.Case, each.Result), (each, seen) => (each.Case, Seen: seen))
-            .DistinctBy(e => (e.Case.Number, e.Seen.Where, e.Seen.Id, string.Join(' ', e.Seen.FormerIds), e.Seen.Directory)).ToList();
+            .DistinctBy(e => (e.Case.Number, e.Seen.Where, e.Seen.Id, e.Seen.Directory)).ToList();
     }
 
     /// <summary>At least one occurrence for each id that has failed, in the order of the cases.</summary>
@@ -60,14 +60,14 @@ internal sealed class ValidationLedger
     private static Ledger WithAll(IEnumerable<string> subjects, Ledger ledger) =>
         ledger.AllLackPrerequisites && ledger.Entries.All(entry => entry.Subject == Ledger.WholeMethod) ? ledger : new([
             .. subjects.Except(ledger.Entries.Select(entry => entry.Subject))
-                .Select(subject => new LedgerEntry(subject, new TrialOutcome.NotTriggered("its shard did not test it"))),
+                .Select(subject => new TestResult(subject, new TrialOutcome.NotTriggered("its shard did not test it"))),
             .. ledger.Entries,
         ]);
 
     /// <summary>
     /// The test of a known open bug has already failed on the baseline. Replays have little time, so it need not fail there every night.
     /// </summary>
-    private static LedgerEntry AsReplay(LedgerEntry entry, Baseline? baseline)
+    private static TestResult AsReplay(TestResult entry, Baseline? baseline)
     {
         if (entry.Outcome is not TrialOutcome.Failed { Baseline: { Status: BaselineStatus.Undecided } result } failed
             || baseline?.OpenIds.Contains(failed.Id) is not true)
@@ -76,7 +76,7 @@ internal sealed class ValidationLedger
         return entry with { Outcome = failed with { Baseline = open } };
     }
 
-    private static IEnumerable<LedgerEntry> EntriesOf(CampaignCase each, CaseResult result, bool isLastAttempt)
+    private static IEnumerable<TestResult> EntriesOf(CampaignCase each, CaseResult result, bool isLastAttempt)
     {
         var details = result.Details ?? new();
         var entries = (details.Ledger ?? EntriesFromFields(each, result, details)).Select(entry =>
@@ -91,7 +91,7 @@ internal sealed class ValidationLedger
     }
 
     /// <summary>Derives entries for a result without a ledger, such as that of <c>target check</c> or of an earlier version.</summary>
-    private static IEnumerable<LedgerEntry> EntriesFromFields(CampaignCase each, CaseResult result, MethodResult details)
+    private static IEnumerable<TestResult> EntriesFromFields(CampaignCase each, CaseResult result, MethodResult details)
     {
         var isSweep = each.Method is Method.Rules or Method.Fuzz;
         foreach (var seen in OccurrencesOf(each, result))

@@ -12,13 +12,12 @@ public sealed record ValidationSummary : CampaignSummary
         var lines = journal.Results.Join(ended, line => line.Case, each => each.Case.Number, (line, each) => (each.Case, line));
         Ledger = new([.. lines], plan.Shards is null ? null : shard, plan.Baseline);
         Replays = new(ended);
-        Ids = new(Ledger, Known, Replays);
         var results = ended.Where(each => each.Case.Known is null).ToLookup(each => each.Case.Method!.Value, each => each.Result);
         Coverage = new(plan, Part ?? Shard.Whole, results, Ledger)
         {
             Operations = [.. Cases.Where(each => each.Case.Operation is not null).Select(e => ToItem(e.Case.Operation!, e.Result))],
         };
-        Verdict = new(plan, shard, Ledger, Coverage, Ids);
+        Verdict = new(plan, shard, Ledger, Coverage);
         var findings = FindingGroups.ById(Ledger, journal.Stories)
             .Select(each => each with { Expected = Verdict.WhyExpected(each.Id), Baseline = Verdict.Baseline?.Of(each.Id) });
         Entries = [.. ReportEntries.Group(findings)];
@@ -36,14 +35,14 @@ public sealed record ValidationSummary : CampaignSummary
     /// <summary>The retest result of each known finding, the worst first.</summary>
     public IEnumerable<RetestResult> Retests =>
         from known in Replayed
-        let id = Ids.SeenAs(known.Signature)
+        let id = SeenAs(known.Signature)
         let result = Retest.Decide(known, Replays.Of(known), Findings.FirstOrDefault(finding => finding.Id == id))
         orderby result.Status
         select result with { IsExpected = Verdict.WhyExpected(known.Signature) is not null };
 
     /// <summary>The unexpected findings that were not known before.</summary>
     public IEnumerable<Finding> NewFindings => Findings.Where(finding => finding.Expected is null)
-        .ExceptBy(Known.SelectMany(known => new[] { known.Signature, Ids.NewIdOf(known.Signature) }), finding => finding.Id);
+        .ExceptBy(Known.SelectMany(known => new[] { known.Signature, SeenAs(known.Signature) }), finding => finding.Id);
 
     /// <summary>The entries that a report shows in full. A retest has a line for each known finding, so it shows only new ids.</summary>
     public IReadOnlyList<IReadOnlyList<Finding>> DetailedEntries =>
@@ -62,8 +61,6 @@ public sealed record ValidationSummary : CampaignSummary
     internal ValidationVerdict Verdict { get; }
 
     internal ReplayTally Replays { get; }
-
-    internal FormerIds Ids { get; }
 
     internal IReadOnlyList<KnownFinding> Known => Plan.Known ?? [];
 
@@ -87,9 +84,13 @@ public sealed record ValidationSummary : CampaignSummary
 
     public override FailureRate ReplaysOf(KnownFinding known) => Replays.RateOf(known);
 
+    /// <summary>The id under which a known finding has occurred. It is another one if its replay has narrowed the trigger down.</summary>
+    internal string? SeenAs(string id) => Ledger.Occurrences.Any(each => each.Seen.Id == id) ? id
+        : Known.Where(known => known.Signature == id).Select(known => Replays.Of(known).FailedAgainAs).FirstOrDefault();
+
     /// <summary>Whether further replays of a known finding would change nothing.</summary>
     internal bool IsDecided(KnownFinding known) =>
-        Ids.SeenAs(known.Signature) is not null || Replays.IsFixed(known) || ReplaysOf(known).Failed > 0;
+        SeenAs(known.Signature) is not null || Replays.IsFixed(known) || ReplaysOf(known).Failed > 0;
 
     private TestedItem ToItem(string operation, CaseResult? result) => result?.Details?.Items is [var item, ..] ? item
         : result is not null ? new(operation, result.Validity, result.Sentence)

@@ -8,7 +8,7 @@ using static RaftTorture.Campaigns.English;
 namespace RaftTorture.Campaigns;
 
 /// <summary>Compares each method's ledger with what the target file expects, to find what has failed or is undecided.</summary>
-internal sealed class ValidationVerdict(CampaignPlan plan, Shard shard, ValidationLedger ledger, ValidationCoverage coverage, FormerIds ids)
+internal sealed class ValidationVerdict(CampaignPlan plan, Shard shard, ValidationLedger ledger, ValidationCoverage coverage)
 {
     /// <summary>The methods that can leave the verdict unknown.</summary>
     private static readonly Method[] GapMethods = [Method.Check, .. ValidationLedger.MainMethods, Method.Operations, Method.Points];
@@ -68,7 +68,7 @@ internal sealed class ValidationVerdict(CampaignPlan plan, Shard shard, Validati
         return hasTested ? reasons : reasons.DefaultIfEmpty("nothing was tested");
     }
 
-    /// <summary>Returns the reason that the target file gives for an id, or for its former id; null if it lists neither.</summary>
+    /// <summary>Returns the reason that the target file gives for an id; null if it does not list it.</summary>
     /// <remarks>An id that occurred only in the very tests of an expected finding is another symptom of that.</remarks>
     public string? WhyExpected(string id) => Expected.Findings.Count == 0 ? null
         : WhyListed(id) ?? (ExpectedCompanionOf(id) is { } other ? $"it failed only in the tests of {other}" : null);
@@ -97,7 +97,7 @@ internal sealed class ValidationVerdict(CampaignPlan plan, Shard shard, Validati
 
     /// <summary>A crash with the same message at the same place is the same bug, so its entry covers the operation tests too.</summary>
     private string? WhyListed(string id) =>
-        Expected.Findings.GetValueOrDefault(id) ?? Expected.Findings.FirstOrDefault(entry => ids.NewIdOf(entry.Key) == id).Value
+        Expected.Findings.GetValueOrDefault(id)
         ?? (OperationTest.WithoutPrefix(id) is var crash && crash != id && LoggedError.IsSpecificId(crash) ? WhyListed(crash) : null);
 
     /// <summary>Returns an expected id, if each test that failed with this id also failed with an expected one; otherwise null.</summary>
@@ -130,7 +130,7 @@ internal sealed class ValidationVerdict(CampaignPlan plan, Shard shard, Validati
     private bool IsBlockedByOpenBug(string subject) => Baseline is not null && subject != Ledger.WholeMethod
         && !ledger.Combined.InconclusiveOf(subject).Any() && HasOpenBug(ledger.Combined.Entries.Where(entry => entry.Subject == subject));
 
-    private bool HasOpenBug(IEnumerable<LedgerEntry> entries) =>
+    private bool HasOpenBug(IEnumerable<TestResult> entries) =>
         entries.Any(entry => entry.Outcome is TrialOutcome.Failed failure && Baseline?.Of(failure).Status == BaselineStatus.Open);
 
     /// <summary>Whether a method would be valid if all its findings were expected.</summary>

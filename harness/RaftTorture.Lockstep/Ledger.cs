@@ -17,12 +17,12 @@ public sealed class Ledger
     /// <summary>The subject of outcomes that belong to no rule or activity, such as that of a real-time run.</summary>
     public const string WholeMethod = "";
 
-    private readonly ILookup<string, LedgerEntry> _bySubject;
+    private readonly ILookup<string, TestResult> _bySubject;
 
     /// <summary>
     /// Merges equal entries into the last one, with a count. Of tests that were not triggered, only the last reason is kept.
     /// </summary>
-    public Ledger(IEnumerable<LedgerEntry> entries)
+    public Ledger(IEnumerable<TestResult> entries)
     {
         Entries =
         [
@@ -33,12 +33,12 @@ public sealed class Ledger
         _bySubject = Entries.ToLookup(entry => entry.Subject);
     }
 
-    public IReadOnlyList<LedgerEntry> Entries { get; }
+    public IReadOnlyList<TestResult> Entries { get; }
 
     public IEnumerable<TrialOutcome.Failed> Failures => Entries.Select(entry => entry.Outcome).OfType<TrialOutcome.Failed>();
 
     /// <summary>The inconclusive trials that have not passed or failed since.</summary>
-    public IEnumerable<LedgerEntry> Inconclusive => _bySubject.SelectMany(same => InconclusiveOf(same.Key));
+    public IEnumerable<TestResult> Inconclusive => _bySubject.SelectMany(same => InconclusiveOf(same.Key));
 
     /// <summary>Whether any subject is decided.</summary>
     public bool HasDecidedSubject => _bySubject.Any(same => IsDecided(same.Key));
@@ -97,7 +97,7 @@ public sealed class Ledger
         : _bySubject[subject].Select(entry => entry.Outcome).OfType<TrialOutcome.Failed>().Select(failure => failure.Id).Distinct();
 
     /// <inheritdoc cref="Inconclusive"/>
-    public IEnumerable<LedgerEntry> InconclusiveOf(string subject) => _bySubject[subject]
+    public IEnumerable<TestResult> InconclusiveOf(string subject) => _bySubject[subject]
         .Where(entry => entry.Outcome is TrialOutcome.Inconclusive or TrialOutcome.Passed or TrialOutcome.Failed)
         .GroupBy(entry => entry.Trial).Select(same => same.Last()).Where(last => last.Outcome is TrialOutcome.Inconclusive);
 
@@ -128,7 +128,7 @@ internal sealed record VerdictPolicy
 
 /// <summary>What one trial, episode or run has shown.</summary>
 /// <param name="Subject">The rule, the activity, or <see cref="Ledger.WholeMethod"/>.</param>
-public sealed record LedgerEntry(string Subject, TrialOutcome Outcome)
+public sealed record TestResult(string Subject, TrialOutcome Outcome)
 {
     /// <summary>Equal for a trial and its repeats: the case of a rule, the seed of a run, or an episode that was inconclusive.</summary>
     public string Trial { get; init; } = "";

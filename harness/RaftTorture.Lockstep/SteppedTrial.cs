@@ -70,7 +70,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
         var (c, result) = (Conductor, Situation ?? NotSetUp($"the test ended while it waited for {Conductor.Awaited}"));
         if (!c.IsCalibrated && cluster.Nodes.UsesIoUring)
             result = result with { Summary = $"the nodes use io_uring, whose timers stay in real time: {result.Summary}" };
-        var abandoned = new Ledger(CheckOutcomes.Select(outcome => new LedgerEntry("", outcome))).AbandonedChecks.FirstOrDefault();
+        var abandoned = new Ledger(CheckOutcomes.Select(outcome => new TestResult("", outcome))).AbandonedChecks.FirstOrDefault();
         if (IsStandalone && result.IsSetUp && abandoned is not null)
             result = NotSetUp(Ledger.Describe(abandoned));
         var majority = cluster.Abilities.Voters < c.All.Length ? null : (c.QuorumProblem?.Text ?? c.Profile.MajorityProblem);

@@ -20,9 +20,6 @@ internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
 
     public const string TwoLeaders = "two-leaders";
 
-    /// <summary>The ids that earlier versions gave it, which users still have under <c>expected</c> and in trends.</summary>
-    public IReadOnlyList<string> FormerIds { get; private init; } = [];
-
     /// <summary>The node that crashed, logged a failure or did not restart; null for any other failure.</summary>
     public NodeFailure? Crash { get; private init; }
 
@@ -68,8 +65,7 @@ internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
     }
 
     /// <summary>A crash has the same id whichever method finds it, because the node logs the same error.</summary>
-    public static TrialFailure FromCrash(NodeFailure crash) =>
-        new(LoggedError.IdOf(crash), Harm.NodeEnds, null) { Crash = crash, FormerIds = LoggedError.FormerIdsOf(crash) };
+    public static TrialFailure FromCrash(NodeFailure crash) => new(LoggedError.IdOf(crash), Harm.NodeEnds, null) { Crash = crash };
 
     /// <summary>Returns the crashes and logged failures of a run or a trial, each distinct error once.</summary>
     /// <remarks>
@@ -100,11 +96,7 @@ internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
     /// <summary>Names the failure after its operation test. Lost data get one id, as their violations differ from run to run.</summary>
     /// <param name="operation">Null for a run that is not an operation test, which leaves the id as it is.</param>
     public TrialFailure In(string? operation) => operation is null ? this
-        : this with
-        {
-            Id = $"{operation}-{(Part?.Checker is "linearizable" or RuleOutcome.Replicas ? WrongData : Id)}",
-            FormerIds = [.. FormerIds.Where(id => id.Contains(FormerId.Gap, StringComparison.Ordinal)).Select(id => $"{operation}-{id}")],
-        };
+        : this with { Id = $"{operation}-{(Part?.Checker is "linearizable" or RuleOutcome.Replicas ? WrongData : Id)}" };
 
     /// <summary>Names a violation after its class, as in <c>stale-read</c>; null if there is none, or its class is unknown.</summary>
     private static string? IdOfViolation(Verdict part, Violation? violation) =>
@@ -123,20 +115,9 @@ internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
 
         // Episodes use broader ids, because one bug shows in several ways and the trigger tells bugs apart.
         var isWrongData = (part.Checker == "linearizable" || symptom == DigestCheck.Divergence) && id != "failed-write-applied";
-        var formerId = isWrongData && id != "applied-twice" ? FormerIdOfWrongData(episode)
-            : symptom == OneLeaderCheck.TwoLeaders && episode.HasRestart ? "forgotten-vote"
-            : id;
         var broadId = part.Checker == RuleOutcome.Elections ? TwoLeaders : isWrongData ? WrongData : id;
-        return new(broadId, symptom.Harm, part) { FormerIds = [formerId] };
+        return new(broadId, symptom.Harm, part);
     }
-
-    private static string FormerIdOfWrongData(Episode episode) => episode switch
-    {
-        { Activity.Name: "failover" } => "deposed-request",
-        { Activity.HasConflict: true } => "kept-conflict",
-        { HasRestart: true } or { Activity.Name: "install-snapshot" } => "diverged-since-restart",
-        _ => "diverged-replica",
-    };
 
     private static string InKebabCase(Enum value) => JsonNamingPolicy.KebabCaseLower.ConvertName($"{value}");
 }

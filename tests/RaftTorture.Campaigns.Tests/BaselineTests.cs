@@ -78,7 +78,7 @@ public class BaselineTests : ValidationFixture
     public async Task A_gap_is_excused_only_if_an_open_bug_blocks_it(bool isBlocked, Validity validity)
     {
         var open = new TrialOutcome.Failed("lost", Harm.WrongData) { Baseline = BaselineResult.Open(Kind) };
-        LedgerEntry[] ledger =
+        TestResult[] ledger =
         [
             new(Hit.Name, new TrialOutcome.Passed()), new(isBlocked ? "walk/three" : Hit.Name, open),
             new("walk/three", new TrialOutcome.NotTriggered("")),
@@ -168,7 +168,7 @@ public class BaselineTests : ValidationFixture
                 Ledger =
                 [
                     new(Hit.Name, new TrialOutcome.Passed()),
-                    .. failures.Select(failure => new LedgerEntry(Hit.Name, new TrialOutcome.Failed(failure.Id, Harm.WrongData)
+                    .. failures.Select(failure => new TestResult(Hit.Name, new TrialOutcome.Failed(failure.Id, Harm.WrongData)
                     {
                         Baseline = failure.Status is { } status ? new(status, "replayed", Kind) : null,
                     })),

@@ -11,8 +11,8 @@ public class RetestTests : ValidationFixture
 {
     private const string Broad = "diverged-since-restart";
 
-    private static readonly Occurrence Lost = Explained("wrong-data", TriggerClass.PowerCut) with { Rate = new(3, 3), FormerIds = [Broad] };
-    private static readonly Occurrence Other = Explained("wrong-data", TriggerClass.Snapshot) with { FormerIds = [Broad] };
+    private static readonly Occurrence Lost = Explained("wrong-data", TriggerClass.PowerCut) with { Rate = new(3, 3) };
+    private static readonly Occurrence Other = Explained("wrong-data", TriggerClass.Snapshot);
 
     private int _campaigns;
 
@@ -108,21 +108,6 @@ public class RetestTests : ValidationFixture
         var after = TrendFile.Continue(Trend, Campaign);
         Assert.That((after.FirstSeed, after.Known!.Single().PassesLeft), Is.EqualTo((next.FirstSeed, 1)));
         Assert.That(after.Tried, Is.Not.Empty.And.EqualTo(next.Tried));
-    }
-
-    /// <summary>Both findings had the broad id. Its stored replay hits the one that does not sort first.</summary>
-    [Test]
-    public async Task An_expected_id_that_matches_two_findings_excuses_only_the_one_that_its_replay_hits()
-    {
-        Campaign = Expecting(Broad);
-        await ValidateAsync(each => each.Method == Method.Fuzz ? Found(each, Seen(Broad)) : null);
-
-        var outcome = await ValidateAsync(each => each.Method != Method.Fuzz ? null
-            : each.Known is null ? Found(each, Lost) : Replayed(each, new(Broad, 0) { FailedAgainAs = Other.Id }, Other));
-
-        Assert.That(outcome.Findings.Select(each => (each.Id, each.Expected)), Is.EqualTo([(Lost.Id, null), (Other.Id, "ticket 7")]));
-        Assert.That((outcome.Validity, LifeOf(Other.Id).Stage), Is.EqualTo((Validity.Invalid, FindingTrend.Ongoing)));
-        Assert.That(TrendFile.Continue(Trend, Campaign).Known!.Select(each => each.Signature), Is.EquivalentTo([Lost.Id, Other.Id]));
     }
 
     [Test]

@@ -206,7 +206,7 @@ public class ValidationTests : ValidationFixture
         var now = TimeSpan.Zero;
         var schedule = SideBySide(() => now);
         var (rules, search) = BeginSweeps(schedule);
-        var pass = new LedgerEntry("up-to-date", new TrialOutcome.Passed()) { Trial = "a shorter log" };
+        var pass = new TestResult("up-to-date", new TrialOutcome.Passed()) { Trial = "a shorter log" };
         schedule.Add(rules, new(rules.Number, Validity.Unknown) { Details = new() { Ledger = [pass], Items = [Late("up-to-date")] } });
         var run = schedule.TakeNext([search], limit: 1)!;
         schedule.Add(run, ScriptedPlayer.Valid(run));

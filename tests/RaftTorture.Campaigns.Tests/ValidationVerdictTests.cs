@@ -14,8 +14,6 @@ namespace RaftTorture.Campaigns.Tests;
 /// <summary>Tests that no result of a test is lost on the way to the exit code of a validation, or to its trend.</summary>
 public class ValidationVerdictTests : ValidationFixture
 {
-    private const string NilPointer = "crash-panic-nil-pointer";
-
     private static readonly string[] Ids = ["durable-vote", "own-vote", "lost-write", "stuck-leader", "crash-in-install"];
 
     private int _nights;
@@ -55,7 +53,7 @@ public class ValidationVerdictTests : ValidationFixture
                 if (each.Number != target.Number || Played.Count(other => other.Number == each.Number) > 1)
                     return Passing(each, known);
                 var result = Passing(each, failure is null ? known : [.. known, failure with { Directory = "added" }])!;
-                LedgerEntry[] added = failure is null ? [new(SubjectOf(each), new Inconclusive("no answer")) { Trial = "added" }] : [];
+                TestResult[] added = failure is null ? [new(SubjectOf(each), new Inconclusive("no answer")) { Trial = "added" }] : [];
                 return result with
                 {
                     IsHarnessFailure = ending == 1,
@@ -117,7 +115,7 @@ public class ValidationVerdictTests : ValidationFixture
     {
         Campaign = Expecting("crash");
         Campaign = Campaign with { Expected = Campaign.Expected! with { Gaps = new Dictionary<string, string> { ["one-vote"] = "" } } };
-        var crash = new LedgerEntry("one-vote", new Failed("crash", Harm.NodeEnds));
+        var crash = new TestResult("one-vote", new Failed("crash", Harm.NodeEnds));
 
         var outcome = await PlayAsync(each => each.Method == Method.Rules ? With(each, [Seen("crash")], crash) : null);
 
@@ -130,7 +128,7 @@ public class ValidationVerdictTests : ValidationFixture
         Campaign = Campaign with { Expected = Expectations.None with { Gaps = new Dictionary<string, string> { ["fuzz"] = "no time" } } };
 
         var outcome = await PlayAsync(
-            each => each.Method == Method.Fuzz ? With(each, [], new LedgerEntry(Hit.Name, new NotTriggered("no time"))) : null);
+            each => each.Method == Method.Fuzz ? With(each, [], new TestResult(Hit.Name, new NotTriggered("no time"))) : null);
 
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
         Assert.That(ExpectedSection.Notes(outcome), Is.EqualTo(["fuzz was not tested: no time"]));
@@ -219,7 +217,7 @@ public class ValidationVerdictTests : ValidationFixture
     [Test]
     public async Task A_skipped_check_is_reported_with_the_number_of_tests()
     {
-        var skipped = new LedgerEntry(Hit.Name, new Skipped("whether each majority serves", "the voters changed")) { Count = 9 };
+        var skipped = new TestResult(Hit.Name, new Skipped("whether each majority serves", "the voters changed")) { Count = 9 };
 
         var outcome = await PlayAsync(each =>
             each is { Method: Method.Fuzz, Seed: 1 } ? With(each, [], new(Hit.Name, new Passed()), skipped) : null);
@@ -250,7 +248,7 @@ public class ValidationVerdictTests : ValidationFixture
     {
         string[] gaps = isGap ? ["digests"] : [];
         Campaign = Campaign with { Expected = Expectations.None with { Gaps = gaps.ToDictionary(gap => gap, _ => "per node") } };
-        var abandoned = new LedgerEntry(Hit.Name, new Skipped("whether digests agree", "they differ") { AbandonedCheck = "digests" });
+        var abandoned = new TestResult(Hit.Name, new Skipped("whether digests agree", "they differ") { AbandonedCheck = "digests" });
 
         var outcome = await PlayAsync(each => each.Method switch
         {
@@ -265,36 +263,12 @@ public class ValidationVerdictTests : ValidationFixture
     [Test]
     public async Task A_warning_is_reported_and_leaves_the_verdict_valid()
     {
-        var warning = new LedgerEntry(Hit.Name, new Warned("dead-connection", "n2 stayed at index 7"));
+        var warning = new TestResult(Hit.Name, new Warned("dead-connection", "n2 stayed at index 7"));
 
         var outcome = await PlayAsync(each => each.Method == Method.Fuzz ? With(each, [], new(Hit.Name, new Passed()), warning) : null);
 
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
         Assert.That(FileOf(outcome, "summary.md"), Does.Contain("n2 stayed at index 7"));
-    }
-
-    [TestCase(Validity.Valid, "install")]
-    [TestCase(Validity.Invalid, "install", "handover")]
-    public async Task An_old_crash_id_that_now_matches_two_crashes_excuses_only_one_of_them(Validity validity, params string[] places)
-    {
-        Campaign = Expecting(NilPointer);
-
-        var outcome = await PlayAsync(each => Passing(each, [.. places.Select(CrashIn)]));
-
-        Assert.That((outcome.Validity, outcome.Findings.Count(each => each.Expected is not null)), Is.EqualTo((validity, 1)));
-        Assert.That(ExpectedSection.Notes(outcome).Single(), Does.StartWith($"{NilPointer} is now called {outcome.Findings[^1].Id}"));
-        Assert.That(
-            ExpectedSection.Propose(outcome)?.Findings.Keys, Is.EqualTo(places is [_] ? null : outcome.Findings.Select(each => each.Id)));
-    }
-
-    [Test]
-    public async Task A_finding_keeps_its_history_under_its_new_id()
-    {
-        await NightAsync(each => Passing(each, [Seen(NilPointer)]));
-
-        var life = await NightAsync(each => Passing(each, [CrashIn("install")]));
-
-        Assert.That((life.Signature, life.Stage, life.Campaigns), Is.EqualTo(($"{NilPointer}-in-install", FindingTrend.Ongoing, 2)));
     }
 
     [Test]
@@ -311,17 +285,15 @@ public class ValidationVerdictTests : ValidationFixture
         Assert.That(lives, Is.EqualTo(["NotTried (3, 10)", "NotTried (6, 10)", "NotTried (9, 10)", "Gone (10, 10)"]));
     }
 
-    private static Occurrence CrashIn(string function) => Seen($"{NilPointer}-in-{function}") with { FormerId = NilPointer };
-
     private static string SubjectOf(CampaignCase each) =>
         each.Method switch { Method.Rules => Held.Name, Method.Fuzz => Hit.Name, _ => Ledger.WholeMethod };
 
     /// <summary>Returns a result with one passed test, and these failures in other tests; null for <c>target check</c>.</summary>
     private static CaseResult? Passing(CampaignCase each, Occurrence[] failures) => each.Method == Method.Check ? null : With(
         each, failures,
-        [new(SubjectOf(each), new Passed()), .. failures.Select(e => new LedgerEntry(SubjectOf(each), new Failed(e.Id, e.Harm)))]);
+        [new(SubjectOf(each), new Passed()), .. failures.Select(e => new TestResult(SubjectOf(each), new Failed(e.Id, e.Harm)))]);
 
-    private static CaseResult With(CampaignCase each, Occurrence[] occurrences, params LedgerEntry[] ledger) =>
+    private static CaseResult With(CampaignCase each, Occurrence[] occurrences, params TestResult[] ledger) =>
         new(each.Number, occurrences.Length > 0 ? Validity.Invalid : Validity.Valid)
         {
             Details = new() { Ledger = ledger, Occurrences = occurrences },

@@ -95,6 +95,6 @@ public class ValidateTests : SweepFixture
     {
         var report = Path.Combine(files, "runs", "case-2", "latest", "method-result.json");
         var entries = File.Exists(report) ? JsonNode.Parse(File.ReadAllText(report))!["result"]!["details"]!["ledger"] : null;
-        return new Ledger(entries.Deserialize<LedgerEntry[]>(Json) ?? []).Decide(requiresPrerequisites: false) != Validity.Unknown;
+        return new Ledger(entries.Deserialize<TestResult[]>(Json) ?? []).Decide(requiresPrerequisites: false) != Validity.Unknown;
     }
 }

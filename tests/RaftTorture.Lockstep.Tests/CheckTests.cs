@@ -125,7 +125,7 @@ internal sealed class CheckTests
             new TrialOutcome.Checked(hasRun ? "availability" : "digests"),
         ];
 
-        Assert.That(new Ledger(outcomes.Select(each => new LedgerEntry("a", each))).Decide(requiresPrerequisites: true),
+        Assert.That(new Ledger(outcomes.Select(each => new TestResult("a", each))).Decide(requiresPrerequisites: true),
             Is.EqualTo(validity));
     }
 
@@ -140,7 +140,7 @@ internal sealed class CheckTests
             new TrialOutcome.Passed(), new TrialOutcome.Checked(check),
         ];
 
-        var ledger = new Ledger(outcomes.Select(each => new LedgerEntry("a", each)));
+        var ledger = new Ledger(outcomes.Select(each => new TestResult("a", each)));
 
         Assert.That(ledger.Decide(requiresPrerequisites: true), Is.EqualTo(Validity.Unknown));
     }

@@ -35,7 +35,7 @@ internal sealed class ReplayTests
     }
 
     [Test]
-    public void A_finding_from_an_earlier_version_is_mapped_to_its_new_id()
+    public void A_replay_finds_the_trigger_of_a_finding_that_has_none()
     {
         var result = Replay(Buggy, Known(PowerCut) with { Id = "no-election", Trigger = null }).Single();
 
@@ -187,7 +187,7 @@ internal sealed class ReplayTests
         var (verdict, _, _) = EpisodeTableTests.RunEpisodes(Plain.With("R11"), "catch-up/far-behind", Plain);
 
         var failure = TrialFailure.AllIn(verdict, Episode.Parse("catch-up/far-behind")).Single();
-        Assert.That((failure.Id, failure.FormerIds.Single()), Is.EqualTo((TrialFailure.WrongData, "diverged-replica")));
+        Assert.That(failure.Id, Is.EqualTo(TrialFailure.WrongData));
         Assert.That(verdict.Parts.Single(part => part.Checker == RuleOutcome.Replicas).Validity, Is.EqualTo(Validity.Invalid));
         Assert.That(failure.Part!.Violations().First().FirstImpossible.Key, Does.StartWith("chain"));
     }

@@ -108,7 +108,7 @@ internal sealed class SweepLedgerTests
     public void A_resumed_search_repeats_the_episode_that_was_inconclusive_and_resolves_it()
     {
         const string episode = "catch-up/behind: lost at message 1";
-        var before = new LedgerEntry("catch-up/behind", new TrialOutcome.Inconclusive("overloaded")) { Trial = episode };
+        var before = new TestResult("catch-up/behind", new TrialOutcome.Inconclusive("overloaded")) { Trial = episode };
         var search = Fuzz("catch-up/behind");
         search.RepeatFirst([episode]);
 

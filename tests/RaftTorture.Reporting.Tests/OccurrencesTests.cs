@@ -32,9 +32,7 @@ public class OccurrencesTests
 
         var occurrences = Occurrences.FromRun(run.Diagnosed(), "seed 1", "run");
 
-        Assert.That(
-            occurrences.Select(seen => (seen.Id, seen.FormerIds.Single())),
-            Is.EqualTo([("stale-read", "follower-read"), ("the-cluster-did-not-recover", "the-cluster-did-not-recover")]));
+        Assert.That(occurrences.Select(seen => seen.Id), Is.EqualTo(["stale-read", "the-cluster-did-not-recover"]));
         Assert.That(
             occurrences.Select(seen => seen.Story[^1].Contains("out of order", StringComparison.Ordinal)), Is.EqualTo([false, true]));
         Assert.That(
@@ -69,13 +67,6 @@ public class OccurrencesTests
         var story = Occurrences.FromRun(run.Diagnosed(), "seed 1", "run").Single().Story;
 
         Assert.That(story.SkipLast(2).Select(line => line.Split(' ')[1]), Is.EqualTo(["1.000", "5.000", "7.000"]));
-    }
-
-    [Test]
-    public void The_id_of_a_symptom_does_not_name_a_broken_rule()
-    {
-        Assert.That(InRule(writes: 1, isBroken: true).FormerIds, Is.Empty);
-        Assert.That(InRule(writes: 1, isBroken: false).FormerIds, Is.Not.Empty);
     }
 
     [TestCase(5, false)]

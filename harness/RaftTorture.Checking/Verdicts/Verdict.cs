@@ -115,17 +115,9 @@ internal sealed record NodeFailure(string Node, long TimeNs, bool IsAtStart = fa
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Place { get; init; }
 
-    /// <summary>The id that earlier versions made from the same output; null if it is the same today.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? FormerId { get; init; }
-
     /// <summary>
     /// Whether the node exited although no exit code is known. A failed start with neither this flag nor an exit code is a hang.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasEnded { get; init; }
-
-    /// <summary>Whether it had passed the readiness check of a restart, but never served. Earlier versions called that a crash.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool LookedReady { get; init; }
 }

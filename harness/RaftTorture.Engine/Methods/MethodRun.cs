@@ -114,7 +114,7 @@ public sealed class MethodRun
             Details = new()
             {
                 Ledger = outcomes is [] ? null
-                    : [.. outcomes.Select(outcome => new LedgerEntry(Ledger.WholeMethod, outcome) { Trial = $"case {each.Number}" })],
+                    : [.. outcomes.Select(outcome => new TestResult(Ledger.WholeMethod, outcome) { Trial = $"case {each.Number}" })],
                 Occurrences = [.. occurrences.Where(seen => IsCertain(seen.Harm))],
                 Nodes = record.Plan.Nodes.Length,
             },
@@ -170,7 +170,7 @@ public sealed class MethodRun
                 Habits = sweep.Profile.IsMeasured ? sweep.Profile.ForNextSweep() : null,
             });
             if (_request.StopsUnlessExpected is { } expected && soFar.Occurrences.Any(seen => settled.Contains(seen.Id)
-                && !seen.FormerIds.Append(seen.Id).Concat(seen.Alongside ?? []).Any(expected.Contains)))
+                && !(seen.Alongside ?? []).Append(seen.Id).Any(expected.Contains)))
                 _ = stop.CancelAsync();
         }
 

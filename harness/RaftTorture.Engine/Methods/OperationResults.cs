@@ -21,7 +21,7 @@ internal static class OperationResults
             return Skipped(each, script.Summary) with { Directory = run.Directory };
         var overload = record.ToOverload() == Overload.None ? "" : " (the machine was overloaded)";
         var warnings = OperationVerdict.WarningsOf(record.Verdict).Select(warning =>
-            new LedgerEntry(name, new TrialOutcome.Warned(warning.Id, warning.Message + overload) { Command = RepeatCommand.For(record) }));
+            new TestResult(name, new TrialOutcome.Warned(warning.Id, warning.Message + overload) { Command = RepeatCommand.For(record) }));
         var why = script?.Validity == run.Validity ? script.Summary : run.Sentence;
         return run with
         {

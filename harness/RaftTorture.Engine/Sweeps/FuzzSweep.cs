@@ -137,7 +137,6 @@ internal sealed class FuzzSweep : Sweep
         var place = Occurrence.At($"{reproducer[^1]}", FolderOf(failure.Trial), (Template with { Plan = plan }).Repeat) with
         {
             Id = Triage.IdOf(finding),
-            FormerIds = [.. all.SelectMany(each => each.First.Observed.FormerIds).Distinct()],
             Alongside = all.Select(each => each.Companions.Select(Triage.IdOf)).Aggregate(Enumerable.Intersect)
                 .ToList() is [_, ..] ids ? ids : null,
             ReplayFlags = KnownFinding.WithWriteBack(KnownFinding.FlagsOf(plan.Episodes!.Value, plan.SnapshotThreshold), plan.WriteBack),

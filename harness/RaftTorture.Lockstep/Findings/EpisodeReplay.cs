@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
@@ -40,10 +39,8 @@ internal sealed class EpisodeReplay
 
     private bool HasFailed => _failures.Exists(each => !each.IsMoved || Known.Any(known => IsSame(known, each.Finding.First)));
 
-    /// <summary>Whether a failure has the symptom of a known finding. An id of an earlier version has no separate symptom.</summary>
-    public static bool IsSame(Replay known, EpisodeFailure failure) =>
-        (Triggers.ParseId(known.Id)?.Symptom ?? known.Id) == failure.Symptom
-        || failure.Observed.FormerIds.Any(id => FormerId.Matches(id, known.Id));
+    /// <summary>Whether a failure has the symptom of a known finding.</summary>
+    public static bool IsSame(Replay known, EpisodeFailure failure) => (Triggers.ParseId(known.Id)?.Symptom ?? known.Id) == failure.Symptom;
 
     /// <param name="elapsedShare">The share of the sweep's time limit that has passed.</param>
     public bool WantsTrial(double elapsedShare)

@@ -29,10 +29,10 @@ internal sealed class FuzzSearch(
     private const int MaxBacklog = 24;
 
     /// <summary>The entries that only add to a count. A night has thousands of them, and its ledger is read after each trial.</summary>
-    private readonly Dictionary<LedgerEntry, int> _counts = [];
+    private readonly Dictionary<TestResult, int> _counts = [];
 
     /// <summary>The other entries. A failure gets its id only when the ledger is read, because later replays decide it.</summary>
-    private readonly List<(LedgerEntry Entry, FailureShrinker? Failure)> _entries = [];
+    private readonly List<(TestResult Entry, FailureShrinker? Failure)> _entries = [];
 
     private readonly List<EpisodeReplay> _replays =
     [
@@ -58,7 +58,7 @@ internal sealed class FuzzSearch(
     public bool HasFailedElsewhere { get; set; }
 
     public override Ledger Ledger => new([
-        .. episodes.Tallies.Where(tally => tally.IsUntestable || tally.Episodes == 0).Select(tally => new LedgerEntry(
+        .. episodes.Tallies.Where(tally => tally.IsUntestable || tally.Episodes == 0).Select(tally => new TestResult(
             tally.Activity.Id,
             tally.IsUntestable ? new TrialOutcome.MissingPrerequisite(tally.WhyNot!) : new TrialOutcome.NotTriggered("it had no trial"))),
         .. _counts.Select(each => each.Key with { Count = each.Value }),
@@ -197,7 +197,7 @@ internal sealed class FuzzSearch(
         return !IsOutOfTime && !mustShrink && !(plan.StopAtViolation && Triage.All.Any(each => each.IsRegression || !hasBaseline));
     }
 
-    private LedgerEntry EntryOf(LedgerEntry entry, FailureShrinker failure) => !hasBaseline && Triage.DoubtAbout(failure) is { } other
+    private TestResult EntryOf(TestResult entry, FailureShrinker failure) => !hasBaseline && Triage.DoubtAbout(failure) is { } other
         ? entry with
         {
             Outcome = new TrialOutcome.Inconclusive(
@@ -365,7 +365,7 @@ internal sealed class FuzzSearch(
         _repeats.Enqueue(episode);
     }
 
-    private void Record(LedgerEntry entry)
+    private void Record(TestResult entry)
     {
         if (entry is { Trial: "", Outcome: TrialOutcome.Passed or TrialOutcome.Skipped })
             _counts[entry] = _counts.GetValueOrDefault(entry) + 1;
@@ -386,10 +386,10 @@ internal sealed class FuzzSearch(
     private void RecordChecks(Episode episode, IEnumerable<TrialOutcome> outcomes)
     {
         foreach (var outcome in outcomes.Where(each => each is not TrialOutcome.Checked(var check) || _completed.Add(check)))
-            Record(new LedgerEntry(SubjectOf(episode), outcome.WithCommand($"fuzz --episode '{episode}'")));
+            Record(new TestResult(SubjectOf(episode), outcome.WithCommand($"fuzz --episode '{episode}'")));
     }
 
-    private LedgerEntry EntryOf(Episode episode, TrialOutcome outcome) =>
+    private TestResult EntryOf(Episode episode, TrialOutcome outcome) =>
         new(SubjectOf(episode), outcome) { Trial = _inconclusive.ContainsKey($"{episode}") ? $"{episode}" : "" };
 
     /// <summary>

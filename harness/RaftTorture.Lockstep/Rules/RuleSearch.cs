@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
@@ -23,7 +22,7 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     private const int SnapshotThreshold = 50;
 
     /// <summary>The entries of the ledger. Each failed entry has its failure beside it.</summary>
-    private readonly List<(LedgerEntry Entry, RuleFailure? Failure)> _entries = [];
+    private readonly List<(TestResult Entry, RuleFailure? Failure)> _entries = [];
 
     private readonly Dictionary<Rule, string> _explaining = [];
     private readonly HashSet<Rule> _cutShort = [];
@@ -46,7 +45,7 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     /// A failure is named after its rule only when the ledger is read, because later baselines decide whether the rule is to blame.
     /// </remarks>
     public override Ledger Ledger => new([
-        .. Tallies.Where(tally => tally.Outcome?.State is null or RuleState.Untestable).Select(tally => new LedgerEntry(
+        .. Tallies.Where(tally => tally.Outcome?.State is null or RuleState.Untestable).Select(tally => new TestResult(
             tally.Rule.Name, tally.Outcome is { } prerequisite
                 ? new TrialOutcome.MissingPrerequisite(prerequisite.Why)
                 : new TrialOutcome.NotTriggered("it had no trial"))),
@@ -68,8 +67,7 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         from known in replays ?? []
         let tally = Tallies.First(each => each.Rule == known.Rule)
         let failures = Recorded.Where(each => each.Rule == known.Rule).Select(Blame)
-        let same = failures.Where(each => each.Failure.FormerIds.Append(each.Failure.Id).Any(id => FormerId.Matches(id, known.Id)))
-            .Select(each => each.Failure.Id)
+        let same = failures.Select(each => each.Failure.Id).Where(id => id == known.Id)
         let whyKilled = known.NeedsPowerCut ? _whyKilled.GetValueOrDefault(tally.Rule) : null
         select new ReplayResult(known.Id, whyKilled is null ? tally.PassesOf(known.Trial) : 0)
         {
@@ -87,7 +85,7 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         : tally.Outcome;
 
     /// <summary>Takes over the passes of an earlier sweep of the same validation.</summary>
-    public void NotePassedEarlier(IEnumerable<LedgerEntry> passes)
+    public void NotePassedEarlier(IEnumerable<TestResult> passes)
     {
         foreach (var pass in passes)
         {
@@ -277,7 +275,7 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         var crash = choice.IsKill ? TriggerClass.Restart : TriggerClass.PowerCut;
         foreach (var failure in TrialFailure.AllIn(end.Verdict, episode: null).Skip(outcome.State == RuleState.Broken ? 1 : 0))
         {
-            var entry = new LedgerEntry(tally.Rule.Name, new TrialOutcome.Failed(failure.Id, failure.Harm));
+            var entry = new TestResult(tally.Rule.Name, new TrialOutcome.Failed(failure.Id, failure.Harm));
             _entries.Add((entry, new(tally.Rule, name, failure, IsBroken: false) { Number = choice.Number, Crashes = crash }));
         }
 
@@ -352,7 +350,7 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     private static bool SkipsCase(IEnumerable<TrialOutcome> checks) =>
         checks.OfType<TrialOutcome.Skipped>().Any(each => each.Waiver == Waivers.DiskFaultMissed.Id);
 
-    private static LedgerEntry EntryOf(RuleTest test, TrialOutcome outcome) =>
+    private static TestResult EntryOf(RuleTest test, TrialOutcome outcome) =>
         new(test.Rule.Name, outcome.WithCommand($"rules --rule {test.Rule.Name}")) { Trial = test.Case ?? "optional" };
 
     private void Record(RuleTest test, IEnumerable<TrialOutcome> outcomes) =>

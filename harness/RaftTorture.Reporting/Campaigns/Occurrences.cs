@@ -46,7 +46,6 @@ public static class Occurrences
         {
             Cause = new(rule.Name, rule.Violation, part.Summary, $"{rule.Statement.TrimEnd('.')} ({rule.Source})."),
             BrokenRule = rule.Name,
-            FormerIds = [], // It was always named after its rule. The id of its symptom belongs to failures of real-time runs.
             Trigger = trigger,
         };
     }
@@ -57,7 +56,7 @@ public static class Occurrences
         var needed = trigger.PassingTests.Aggregate(TriggerClass.None, (all, test) => all | test.Without);
         var soFar = needed == TriggerClass.None ? "the trigger is not known yet" : $"it needs {needed.Words()}; shrinking is not finished";
         var title = FindingTitle.Of(trial, failure, trigger, $" ({soFar})");
-        return InTrial(trial, failure with { Id = place.Id }, title, place) with { FormerIds = place.FormerIds, Trigger = trigger };
+        return InTrial(trial, failure with { Id = place.Id }, title, place) with { Trigger = trigger };
     }
 
     /// <summary>Returns the failures of a lockstep test that has run alone, so that their triggers are not known.</summary>
@@ -88,12 +87,7 @@ public static class Occurrences
         var primary = itsIncident ?? itsCrash;
         return [.. incidents.Select(each => each.Seen).Concat(crashes).Select(seen => seen with { IsSecondary = seen != primary })];
 
-        Occurrence Named(Occurrence seen, TrialFailure failure) => seen with
-        {
-            Id = failure.In(operation).Id,
-            Harm = failure.Harm,
-            FormerIds = operation is null ? seen.FormerIds : failure.In(operation).FormerIds,
-        };
+        Occurrence Named(Occurrence seen, TrialFailure failure) => seen with { Id = failure.In(operation).Id, Harm = failure.Harm };
 
         Occurrence FromCrashInRun(NodeFailure crash) =>
             Named(FromCrash(crash, Diagnosis.StoryOf(crash, run), place), TrialFailure.FromCrash(crash)) with
@@ -115,7 +109,7 @@ public static class Occurrences
             {
                 Title = title,
                 Story = [.. incident.Story, finding],
-                Cause = incident.Cause ?? new(FormerIdOf(failure.Part, failure.Violation), $"{title}.", failure.Part.Summary, ""),
+                Cause = incident.Cause ?? new(failure.Name.Id, $"{title}.", failure.Part.Summary, ""),
                 ViolationNumber = NumberOf(failure.Violation, record),
                 Guess = incident.Cause?.Sentence,
             };
@@ -142,7 +136,6 @@ public static class Occurrences
         {
             Cause = new(failure.Id, LoggedError.Describe(crash), crash.Error ?? LoggedError.FindLine(crash.Log ?? []) ?? "", ""),
             Story = [.. story, Occurrence.FindingLabel + LoggedError.Describe(crash, crash.Node)],
-            FormerIds = failure.FormerIds,
             Harm = failure.Harm,
             ViolationNumber = Occurrence.NoViolation,
             Log = crash.Log ?? [],
@@ -164,7 +157,6 @@ public static class Occurrences
         return place with
         {
             Id = failure.Id,
-            FormerIds = Triggers.ParseId(failure.Id) is null ? [FormerIdOf(part, part.Violations().FirstOrDefault())] : [],
             Title = title,
             Harm = failure.Harm,
             Story = [.. story, $"{Occurrence.FindingLabel}{(violation?.Sentence ?? part.Summary).TrimEnd('.')}."],
@@ -177,10 +169,6 @@ public static class Occurrences
         violation is not null && test.Verdict.Violations().ToList().IndexOf(violation) is >= 0 and var number
             ? number
             : Occurrence.NoViolation;
-
-    /// <summary>The id that the first versions gave a failure without a likely cause.</summary>
-    private static string FormerIdOf(Verdict part, Violation? violation) => LoggedError.Slug(
-        FindingLife.TitleOf(violation is { Class: not ViolationClass.Unexplained } ? $"{part.Checker} {violation.Class}" : part.Checker));
 
     private static TriggerClass ClassesOf(RunRecord run) => run.Receipts.Aggregate(
         UnderLoad, (all, fault) => all | fault.Kind switch

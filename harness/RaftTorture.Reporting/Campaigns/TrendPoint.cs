@@ -86,7 +86,7 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
         };
         if (outcome is not ValidationSummary validation)
             return point;
-        var replayed = (point.Passes ?? []).Select(each => (each.Finding, each.Count, Id: validation.Ids.SeenAs(each.Finding.Signature)));
+        var replayed = (point.Passes ?? []).Select(each => (each.Finding, each.Count, Id: validation.SeenAs(each.Finding.Signature)));
         var renamed = replayed.Where(each => each.Id is not null && each.Id != each.Finding.Signature).ToList();
         return point with
         {

@@ -21,11 +21,6 @@ internal sealed partial record CrashReport(string Error, string? Place = null)
 
     internal const string Traceback = "Traceback (most recent call last):";
 
-    /// <summary>
-    /// How earlier versions parsed the same output, if differently. Users may still have the id that was derived from it.
-    /// </summary>
-    public CrashReport? Former { get; init; }
-
     /// <summary>The kinds of lines that can start a report, from the weakest to the strongest evidence of why a process exited.</summary>
     private enum Sign
     {
@@ -67,16 +62,11 @@ internal sealed partial record CrashReport(string Error, string? Place = null)
                 : null);
         if (better is null && chosen is not null && report.Place is null)
             better = report with { Place = ErlangCrash.FindPrintedFunction(lines.Skip(chosen.Index).Take(Near).Select(LoggedError.Start)) };
-        return better is null || better == report ? report : better with { Former = report };
+        return better ?? report;
     }
 
     /// <summary>Adds this report to a node's failure.</summary>
-    public NodeFailure AddTo(NodeFailure failure) => failure with
-    {
-        Error = Error,
-        Place = Place,
-        FormerId = Former is null ? null : LoggedError.IdOf(Former.AddTo(failure)),
-    };
+    public NodeFailure AddTo(NodeFailure failure) => failure with { Error = Error, Place = Place };
 
     public static bool IsHarmless(string line) => Harmless().IsMatch(line);
 
@@ -196,7 +186,7 @@ internal sealed partial record CrashReport(string Error, string? Place = null)
         var message = panic.Groups["message"].Success ? panic.Groups["message"].Value : body.FirstOrDefault();
         var file = string.Join('/', panic.Groups["file"].Value.Split('/', '\\').TakeLast(2));
         var inFile = new CrashReport(LoggedError.MessageOf($"panic: {message}"), file);
-        return StackFrames.FirstFunction(body) is { } function ? inFile with { Place = function, Former = inFile } : inFile;
+        return StackFrames.FirstFunction(body) is { } function ? inFile with { Place = function } : inFile;
     }
 
     /// <summary>C++ prints the whole signature of the function.</summary>

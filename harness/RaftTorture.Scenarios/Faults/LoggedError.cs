@@ -47,23 +47,14 @@ public static partial class LoggedError
     /// <summary>
     /// The failure's id, made from its error and its location. The same error during a restart counts as a different bug.
     /// </summary>
-    internal static string IdOf(NodeFailure failure) => IdOf(failure, secret: " ");
-
-    /// <summary>The ids of earlier versions, which users still have under <c>expected</c> and in trends.</summary>
-    /// <remarks>Those ids had the words of secrets, which are no longer known. <see cref="FormerId.Gap"/> stands for them.</remarks>
-    internal static string[] FormerIdsOf(NodeFailure failure)
+    internal static string IdOf(NodeFailure failure)
     {
-        var withGaps = IdOf(failure, $" {FormerId.Gap} ");
-        string?[] ids = [failure.FormerId, FormerIdOf(failure), withGaps == IdOf(failure) ? null : withGaps];
-        return [.. ids.OfType<string>(), .. IdsAsCrash(failure)];
-    }
-
-    /// <summary>The ids that a failed restart had when it counted as a crash.</summary>
-    private static string[] IdsAsCrash(NodeFailure failure)
-    {
-        var crash = failure with { IsAtStart = false, LookedReady = false };
-        crash = crash with { FormerId = failure.FormerId is { } id ? PrefixOf(crash) + id[PrefixOf(failure).Length..] : null };
-        return failure.LookedReady ? [IdOf(crash), .. FormerIdsOf(crash)] : [];
+        if (IsHang(failure))
+            return "no-restart-hangs";
+        var report = ReportOf(failure);
+        var words = Slug(Values().Replace(report.Error, " ").Replace(Credentials.Omitted, " "));
+        var error = words is "" ? SlugOfEnd(failure) : words.TrimEnd('-');
+        return PrefixOf(failure) + error + (report.Place is { } place ? $"-in-{SlugOfPlace(place)}" : "");
     }
 
     /// <summary>Whether an id has only a signal or an exit code, so that all crashes without a message share it.</summary>
@@ -71,12 +62,6 @@ public static partial class LoggedError
 
     /// <summary>Whether an id belongs to a crash or a failed restart, and includes an error message.</summary>
     internal static bool IsSpecificId(string id) => id.Split('-') is ["crash", ..] or ["no", "restart", not "hangs", ..] && !IsBareId(id);
-
-    /// <summary>The id in the format used before ids included a location.</summary>
-    internal static string FormerIdOf(NodeFailure failure) => PrefixOf(failure)
-        + ((FindLine(failure.Log ?? []) ?? MatchedLine(failure)) is { } line
-            ? Slug(MessageOf(line).Replace(Credentials.Omitted, $" {FormerId.Gap} "))
-            : SlugOfEnd(failure));
 
     /// <summary>Such as "A node exited unexpectedly (SIGABRT) in log.c:append: Assertion 'n' failed."</summary>
     /// <param name="subject">Stands for the node.</param>
@@ -101,17 +86,6 @@ public static partial class LoggedError
     /// <summary>Truncates a line before regular expressions see it, because they backtrack.</summary>
     internal static string Start(string line) =>
         line.Length <= MaxLineLength ? line : line[..(char.IsHighSurrogate(line[MaxLineLength - 1]) ? MaxLineLength - 1 : MaxLineLength)];
-
-    /// <param name="secret">What takes the place of each omitted secret.</param>
-    private static string IdOf(NodeFailure failure, string secret)
-    {
-        if (IsHang(failure))
-            return "no-restart-hangs";
-        var report = ReportOf(failure);
-        var words = Slug(Values().Replace(report.Error, " ").Replace(Credentials.Omitted, secret));
-        var error = words is "" ? SlugOfEnd(failure) : words.TrimEnd('-');
-        return PrefixOf(failure) + error + (report.Place is { } place ? $"-in-{SlugOfPlace(place)}" : "");
-    }
 
     private static bool IsHang(NodeFailure failure) => failure is { IsAtStart: true, ExitCode: null, HasEnded: false };
 

@@ -45,7 +45,6 @@ public static class ProcessesVerdict
         {
             ExitCode = exit.Code,
             Log = exit.Log,
-            LookedReady = exit.LookedReady,
         };
         return exit.Crash?.AddTo(failure) ?? failure;
     }
@@ -84,9 +83,6 @@ public sealed record NodeExit(string Node, int Code, string Sentence)
 
     /// <summary>Whether it exited on every start, before it was ready. Even a clean exit then counts against the node.</summary>
     public bool IsAtStart { get; init; }
-
-    /// <inheritdoc cref="NodeFailure.LookedReady"/>
-    internal bool LookedReady { get; init; }
 
     /// <summary>
     /// Whether it exited cleanly, or was probably killed by a user or the out-of-memory killer. Neither is evidence against the node.

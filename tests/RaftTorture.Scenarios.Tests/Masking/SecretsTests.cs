@@ -116,25 +116,15 @@ public class SecretsTests
     [TestCase("panic: token=§", "main.open")]
     [TestCase("panic: password=§ was refused by all of the many servers that the configuration of this node lists as its own", "open")]
     [TestCase("panic: all of the many servers that the configuration of this node lists as its own refused the password=§", null)]
-    public void An_id_has_no_secret_and_the_id_that_was_stored_with_it_still_matches(string line, string? place)
+    public void An_id_has_no_secret(string line, string? place)
     {
         foreach (var value in (string[])[.. Values, "correct-horse-battery"])
         {
-            var (before, now) = (Crash(line.Replace("§", value), place), Crash(Secrets.OmitRecognised(line.Replace("§", value)), place));
-            string[] ids = [LoggedError.IdOf(now), .. LoggedError.FormerIdsOf(now)];
+            var crash = Crash(Secrets.OmitRecognised(line.Replace("§", value)), place);
 
-            Assert.That(ids[0], Is.EqualTo(LoggedError.IdOf(Crash(line.Replace("§", ""), place))));
-            Assert.That(ids.Any(id => FormerId.Matches(id, LoggedError.IdOf(before))), $"{value}: {string.Join(' ', ids)}");
+            Assert.That(LoggedError.IdOf(crash), Is.EqualTo(LoggedError.IdOf(Crash(line.Replace("§", ""), place))));
         }
     }
-
-    [TestCase("crash-panic-token-swordfish-in-main-close")]
-    [TestCase("crash-panic-token-swordfish")]
-    [TestCase("crash-panic-disk-in-main-open")]
-    public void The_stored_id_of_another_crash_does_not_match(string stored) => Assert.That(
-        LoggedError.FormerIdsOf(Crash("panic: token=(omitted)", "main.open") with { Log = ["panic: other"] })
-            .Where(id => FormerId.Matches(id, stored)),
-        Is.Empty);
 
     private static NodeFailure Crash(string line, string? place) =>
         new("n1", 0) { ExitCode = 2, Error = line, Place = place, Log = [line] };

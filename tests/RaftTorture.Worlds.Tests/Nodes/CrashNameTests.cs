@@ -74,15 +74,6 @@ public sealed class CrashNameTests
     public void An_unrelated_last_line_does_not_determine_the_id_of_a_silent_exit(params string[] lines) =>
         Assert.That(IdOfExit(1, lines), Is.EqualTo("crash-exit-code-1"));
 
-    [TestCase("go_fatal", "plain", "crash-exit-code-1")]
-    [TestCase("go_fatal", "after-error", "crash-raft-error-heartbeat-to-peer-failed")]
-    [TestCase("glog", "fatal", "crash-sigabrt")]
-    [TestCase("glog", "segfault", "crash-sigsegv")]
-    [TestCase("task_group", "assert", "crash-assertionerror")]
-    [TestCase("rust", "backtrace", $"crash-{Unwrap}-in-snapshot-rs")]
-    public void A_crash_also_has_its_former_id_from_the_previous_release(string language, string kind, string id) =>
-        Assert.That(Recorded(language, kind)[0] is var (code, lines) ? Exit(code, lines).FormerId : null, Is.EqualTo(id));
-
     [TestCase("process")]
     [TestCase("proc_lib")]
     [TestCase("server")]
@@ -195,26 +186,16 @@ public sealed class CrashNameTests
         Is.EqualTo("A node exited unexpectedly in main.(*Node).install: panic: cannot apply \"v17\""));
 
     [Test]
-    public void The_former_id_is_derived_from_the_last_error_line()
-    {
-        Assert.That(LoggedError.FormerIdOf(Exit(2, "panic: cannot encode '17-load'")), Is.EqualTo("crash-panic-cannot-encode-load"));
-        Assert.That(LoggedError.FormerIdOf(Exit(Segfault, "WARN error of n2")), Is.EqualTo("crash-warn-error-of"));
-        Assert.That(LoggedError.FormerIdOf(Exit(1, Recorded("python", "cause")[0].Lines)), Is.EqualTo("crash-runtimeerror-the-node-stops"));
-        Assert.That(LoggedError.FormerIdOf(Logged(Recorded("go", "nil")[0].Lines)!), Is.EqualTo($"crash-{Nil}"));
-    }
-
-    [Test]
-    public void A_failed_boot_of_Erlang_is_named_after_its_first_frame_and_keeps_its_former_id()
+    public void A_failed_boot_of_Erlang_is_named_after_its_first_frame()
     {
         const string prefix = "2026-01-04 18:16:23.935265+00:00 [error] <0.209.0> ";
         string[] report = ["BOOT FAILED", "error:{case_clause,{ok,[]}}", "", "    lists:map/2, line 5", "    kv_flags:read/0, line 1217"];
         string[] lines = [.. report, .. report.Select(line => prefix + line)];
-        var exit = new NodeExit("n1", 1, "") { Log = lines, Crash = CrashReport.Find(lines, 1), IsAtStart = true, LookedReady = true };
+        var exit = new NodeExit("n1", 1, "") { Log = lines, Crash = CrashReport.Find(lines, 1), IsAtStart = true };
 
         var failure = ProcessesVerdict.Of([exit]).NodeFailures![0];
 
         Assert.That(LoggedError.IdOf(failure), Is.EqualTo("no-restart-error-case-clause-ok-in-kv-flags-read"));
-        Assert.That(LoggedError.FormerIdsOf(failure), Does.Contain("crash-error-case-clause-ok"));
     }
 
     [Test]
