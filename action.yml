@@ -26,8 +26,8 @@ inputs:
     description: The name of the artifact with reports and logs; empty for none. The default gets a suffix for the job and the step.
     default: raft-torture
   sudo:
-    description: Whether to run as root, which power cuts and disk faults need in the netns world.
-    default: "false"
+    description: Whether to run as root, which power cuts and disk faults need. By default true on GitHub's own Linux runners, else false.
+    default: ""
 outputs:
   verdict:
     description: valid, invalid, unknown, or error. A complete shard has `deferred`.

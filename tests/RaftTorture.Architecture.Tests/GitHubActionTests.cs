@@ -77,6 +77,21 @@ public sealed class GitHubActionTests
         Assert.That(File.ReadAllText(Path.Combine(_runner.FullName, "sudo.log")), Does.Contain("rules").And.Not.Contain("hidden"));
     }
 
+    [TestCase("github-hosted", "", true)]
+    [TestCase("github-hosted", "false", false)]
+    [TestCase("self-hosted", "", false)]
+    [TestCase("self-hosted", "true", true)]
+    public void The_tool_runs_as_root_by_default_only_on_GitHubs_own_runners(string runner, string input, bool usesSudo)
+    {
+        var (_, outputs) = Run(
+            Release, "step download", """mkdir bin; printf '#!/bin/sh\ntouch sudo.log; exec "$@"\n' > bin/sudo; chmod +x bin/sudo""",
+            $"PATH=bin:$PATH RUNNER_ENVIRONMENT={runner} AS_ROOT={input} ARGUMENTS=rules step run");
+
+        Assert.That(ValuesOf("verdict", outputs), Is.EqualTo(new[] { "invalid" }));
+        Assert.That(File.Exists(Path.Combine(_runner.FullName, "sudo.log")), Is.EqualTo(usesSudo));
+        Assert.That(File.ReadAllText(ActionFile), Does.Match("  sudo:\n.*\n    default: \"\"\n"));
+    }
+
     [Test]
     public void The_trend_key_of_a_step_is_unique_and_stable_across_nights()
     {
@@ -202,12 +217,13 @@ public sealed class GitHubActionTests
         string[] known =
         [
             ".raft/1/report.html", "shared/1/plan.yaml", "a/1/history.jsonl.gz", "a/1/reproducers/stale-read.yaml",
-            "a/1/trials/2/nodes/n1/node.log", "a/1/nodes/n1/data/trace.ndjson", "trend/trend.jsonl",
+            "a/1/trials/2/nodes/n1/node.log", "a/1/results.json", "a/1/nodes/n1/data/trace.ndjson", "trend/trend.jsonl",
         ];
         string[] others =
         [
             ".env", "a/1/key.pem", "a/1/shared/config/n1/a.toml", "a/1/shared/plan.yaml", "a/1/nodes/n1/key.pem",
-            "a/1/nodes/n1/data/results.json", "a/1/nodes/n1/disk/data/node.log",
+            "a/1/nodes/n1/data/results.json", "a/1/nodes/n1/disk/data/node.log", "a/1/nodes/n1/data/trace.ndjson.secrets",
+            "a/killed/nodes/n1/data/trace.ndjson",
         ];
 
         var (_, outputs) = Run([.. known.Concat(others).Select(file => $"install -D /dev/null store/{file}"), "ARTIFACT=a step evidence"]);
