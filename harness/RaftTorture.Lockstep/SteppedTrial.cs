@@ -68,8 +68,6 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
     public IEnumerable<Verdict> Finish(string clockMethod, params string[] blockers)
     {
         var (c, result) = (Conductor, Situation ?? NotSetUp($"the test ended while it waited for {Conductor.Awaited}"));
-        if (!c.IsCalibrated && cluster.Nodes.UsesIoUring)
-            result = result with { Summary = $"the nodes use io_uring, whose timers stay in real time: {result.Summary}" };
         var abandoned = new Ledger(CheckOutcomes.Select(outcome => new TestResult("", outcome))).AbandonedChecks.FirstOrDefault();
         if (IsStandalone && result.IsSetUp && abandoned is not null)
             result = NotSetUp(Ledger.Describe(abandoned));

@@ -123,11 +123,11 @@ internal sealed class EpisodeTableTests
     }
 
     [Test]
-    public void An_activity_without_disk_steps_and_a_node_with_io_uring_are_reported_as_gaps()
+    public void An_activity_without_disk_steps_is_reported_as_a_gap()
     {
-        var blind = Plain with { HasVisibleFlushes = false, UsesIoUring = true };
+        var blind = Plain with { HasVisibleFlushes = false };
 
-        Assert.That(Skipped(blind), Is.EquivalentTo([Waivers.DiskFaultMissed.Id, Waivers.IoUring.Id]));
+        Assert.That(Skipped(blind), Is.EquivalentTo([Waivers.DiskFaultMissed.Id]));
         Assert.That(Skipped(Plain), Is.Empty);
 
         static IEnumerable<string?> Skipped(MemorySystem system) =>

@@ -50,8 +50,6 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public IReadOnlyList<Burst> Held => _held;
 
-    public bool UsesIoUring => _system.UsesIoUring;
-
     public int HalfOpenConnections => _connections.Count(connection => connection.ClosedBy.Count == 1);
 
     private bool IsTimeUp => _system.TimeIsUpAtMs is { } ms && _nodes.Values.Any(node => node.NowMs > ms);

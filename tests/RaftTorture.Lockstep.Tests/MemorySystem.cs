@@ -180,7 +180,7 @@ internal sealed record MemorySystem(string Name)
     /// <summary>What every node reports in place of a working digest, given its name; null if it works.</summary>
     public Func<string, string>? FalseDigest { get; init; }
 
-    /// <summary>Whether the harness can block an fsync. It cannot block one that goes through io_uring.</summary>
+    /// <summary>Whether the harness can block an fsync. It cannot block one that goes through io_submit.</summary>
     public bool HasVisibleFlushes { get; init; } = true;
 
     /// <summary>A new member does not start if the cluster lacks one of the other nodes.</summary>
@@ -191,8 +191,6 @@ internal sealed record MemorySystem(string Name)
 
     /// <summary>A new member does not start unless every running node lists it.</summary>
     public bool JoinsOnlyIfListedByAll { get; init; }
-
-    public bool UsesIoUring { get; init; }
 
     /// <summary>A node whose disk has failed keeps running, but does nothing until it is restarted. Otherwise it exits.</summary>
     public bool HaltsAfterDiskError { get; init; }

@@ -69,7 +69,6 @@ internal sealed class WaiverTests
         [Waivers.ExitAfterRemoval] = new(Basic with { RemovesAfterMs = 1000, ExitsWhenRemoved = true }, LongSilence) { Measured = Basic },
         [Waivers.ClockDrift] = new(Plain with { MaxClockSkewMs = 1000 }) { MeasuresItself = true },
         [Waivers.ClientsLockedOut] = new(Plain with { RefusesClientsAfter = (3_600_000, "401") }, "uptime/idle"),
-        [Waivers.IoUring] = new(Plain with { UsesIoUring = true }),
         [Waivers.DiskFaultMissed] = new(Plain with { HasVisibleFlushes = false }),
     };
 

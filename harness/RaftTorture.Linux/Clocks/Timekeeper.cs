@@ -19,8 +19,8 @@ internal sealed class Timekeeper : IDisposable
     /// <summary>The clock creeps forward at real time divided by 2 to this power. It must match <c>clock.c</c>.</summary>
     private const int SlowdownBits = 8;
 
-    /// <summary>The layout of a reply, which must match <c>timekeeper.h</c>: two numbers, and then two disk calls.</summary>
-    private const int HeaderBytes = 2 * sizeof(long), NameBytes = 16, PathBytes = 1024;
+    /// <summary>The layout of a reply, which must match <c>timekeeper.h</c>: its state, and then two disk calls.</summary>
+    private const int HeaderBytes = sizeof(long), NameBytes = 16, PathBytes = 1024;
     private const int CallBytes = (4 * sizeof(long)) + NameBytes + PathBytes;
 
     private static readonly EmbeddedProgram Program = EmbeddedProgram.ForThisProcessor("Clocks.timekeeper");
@@ -28,15 +28,16 @@ internal sealed class Timekeeper : IDisposable
 
     private readonly string _name = $"raft-torture-{Guid.NewGuid():n}";
     private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-    private readonly string _data, _callLog;
+    private readonly string _data, _callLog, _fileLog;
     private Socket? _connection;
     private long _wallShiftNs;
 
     /// <param name="data">The directory in which disk calls may fail, as the program sees it and without links; empty for none.</param>
     /// <param name="callLog">The file to which the calls in that directory are appended, as <c>calllog.c</c> says; empty for none.</param>
-    public Timekeeper(string data = "", string callLog = "")
+    /// <param name="fileLog">The file that lists what the program executes or reads, as <c>filelog.c</c> says; empty for none.</param>
+    public Timekeeper(string data = "", string callLog = "", string fileLog = "")
     {
-        (_data, _callLog) = (data.TrimEnd('/'), callLog);
+        (_data, _callLog, _fileLog) = (data.TrimEnd('/'), callLog, fileLog);
         _listener.Bind(new UnixDomainSocketEndPoint($"\0{_name}"));
         _listener.Listen();
     }
@@ -72,8 +73,6 @@ internal sealed class Timekeeper : IDisposable
     /// <summary>The first call that failed because of the last <see cref="FailDisk"/>; null if none has.</summary>
     public DiskCall? FailedDiskCall { get; private set; }
 
-    public bool UsesIoUring { get; private set; }
-
     /// <summary>The offset that makes a traced clock read the real time at this moment.</summary>
     public static long OffsetOfNow()
     {
@@ -86,7 +85,7 @@ internal sealed class Timekeeper : IDisposable
     /// <param name="hold">Which disk calls are held from the start.</param>
     public string[] Command(IReadOnlyList<string> command, long offsetNs, DiskHold hold = DiskHold.None) =>
     [
-        Program.Path, _name, $"{offsetNs}", $"{(int)hold}", _data, _callLog,
+        Program.Path, _name, $"{offsetNs}", $"{(int)hold}", _data, _callLog, _fileLog,
         ExternalProgram.Locate(command[0]) ?? command[0], .. command.Skip(1),
     ];
 
@@ -145,11 +144,11 @@ internal sealed class Timekeeper : IDisposable
             return true;
         }
 
-        var header = MemoryMarshal.Cast<byte, long>(reply);
-        (HasEnded, UsesIoUring) = ((State)header[0] == State.Ended, header[1] != 0);
+        var state = (State)MemoryMarshal.Read<long>(reply);
+        HasEnded = state == State.Ended;
         HeldDiskCall = HasEnded ? null : ReadCall(reply.Slice(HeaderBytes, CallBytes));
         FailedDiskCall ??= ReadCall(reply[^CallBytes..]);
-        return (State)header[0] != State.Busy;
+        return state != State.Busy;
     }
 
     /// <summary>Reads a <c>struct disk_call</c>.</summary>

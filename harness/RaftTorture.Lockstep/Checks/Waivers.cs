@@ -138,11 +138,6 @@ internal static class Waivers
             IsPermanent = true,
         }),
 
-        IoUring = Add(new("io-uring", DiskFaults, "the nodes use it, and the tracer cannot see into it")
-        {
-            Applies = c => c.Cluster.Nodes.UsesIoUring,
-            Question = "the timers and disk calls that go through io_uring",
-        }),
         DiskFaultMissed = Add(new("disk-fault-missed", DiskFaults, "the fault could not be injected"));
 
     public static ImmutableArray<Waiver> All { get; } = [.. Table];

@@ -14,9 +14,6 @@ internal interface ISteppedNodes
     /// <summary>The bursts in flight between nodes, oldest first.</summary>
     IReadOnlyList<Burst> Held { get; }
 
-    /// <summary>Whether a node has set up io_uring. The tracer sees neither the timers nor the disk calls that go through it.</summary>
-    bool UsesIoUring { get; }
-
     /// <summary>The CPU time of the running nodes and their tracers since they started, and how long they have waited for a core.</summary>
     (TimeSpan Used, TimeSpan Waited) ReadProcessorTime();
 

@@ -251,9 +251,9 @@ internal static class LogScenarios
             c.Processes.CutsPower || !trial.TakesDecisiveAction, $"a power cut, but {WorldCatalog.WithoutAdviceToOmit(whyKilled)}");
 
         // Surviving data proves nothing by itself, because an asynchronous fsync may have finished after the acknowledgement.
-        var unseen = c.Cluster.Nodes.UsesIoUring ? "it uses io_uring, which is not traced" : "an fsync through io_submit cannot be stalled";
         RequirePrerequisite(
-            isSeen || !trial.TakesDecisiveAction, $"an fsync that a write waits for, but none was seen on {victim}; {unseen}");
+            isSeen || !trial.TakesDecisiveAction,
+            $"an fsync that a write waits for, but none was seen on {victim}; an fsync through io_submit cannot be stalled");
         trial.Control(commits, $"the cluster continues without {other}, which had the only other copy");
     }
 

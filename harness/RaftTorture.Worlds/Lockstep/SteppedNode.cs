@@ -15,6 +15,9 @@ namespace RaftTorture.Worlds.Lockstep;
 /// <param name="callLog">The file to which the tracer appends its disk calls; empty for none.</param>
 internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock, string callLog = "") : IDisposable
 {
+    /// <summary>Names the file to which all tracers append the files that their nodes execute or read.</summary>
+    public const string FileLogVariable = "RAFTTORTURE_FILE_LOG";
+
     /// <summary>After this many consecutive steps in which the node never became idle, steps are cut short until it does again.</summary>
     private const int RestlessSteps = 8;
 
@@ -70,8 +73,6 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
 
     public DiskCall? FailedDiskCall => _keeper?.FailedDiskCall;
 
-    public bool UsesIoUring => _keeper is { UsesIoUring: true };
-
     /// <summary>Its wall clock, on a scale that all nodes share.</summary>
     public long WallClockNs => _offsetNs + _wallShiftNs;
 
@@ -89,7 +90,8 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     {
         if (!ownsClock)
             return command;
-        var (keeper, hold) = (new Timekeeper(data.ForNode, callLog), HoldAtStart);
+        var fileLog = Environment.GetEnvironmentVariable(FileLogVariable) is { Length: > 0 } named ? Path.GetFullPath(named) : "";
+        var (keeper, hold) = (new Timekeeper(data.ForNode, callLog, fileLog), HoldAtStart);
         (Data, HoldAtStart) = (data, DiskHold.None);
         _keepers.Add(keeper);
         _keeper = keeper;

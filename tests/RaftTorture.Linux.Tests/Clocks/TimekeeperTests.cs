@@ -10,6 +10,9 @@ public sealed class TimekeeperTests
 {
     private const long Second = 1_000_000_000;
     private const string OpenLog = "libc = ctypes.CDLL(None); file = os.open('disk/log', os.O_CREAT | os.O_RDWR); time.sleep(100)";
+    private const string OpenAt2 = "def openat2(name, flags): ctypes.CDLL(None, use_errno=True)"
+        + ".syscall(437, -100, name, struct.pack('3Q', flags, 0, 0), 24); return errno.errorcode.get(ctypes.get_errno())";
+
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
     private TemporaryDirectory _directory;
@@ -260,14 +263,66 @@ public sealed class TimekeeperTests
     }
 
     [Test]
-    public void The_use_of_io_uring_is_detected_if_the_kernel_supports_it()
+    public void A_program_finds_no_io_uring()
     {
-        Start($"{OpenLog}; note(libc.syscall(425, 4, ctypes.create_string_buffer(120)) >= 0)");
-        Assert.That(_keeper.UsesIoUring, Is.False);
+        Start("note(ctypes.CDLL(None, use_errno=True).syscall(425, 4, ctypes.create_string_buffer(120)), ctypes.get_errno())");
 
+        Assert.That(Notes(), Is.EqualTo(["-1 38"]));
+    }
+
+    [TestCase("os.copy_file_range, source, file, 1 << 30")]
+    [TestCase("os.sendfile, file, source, None, 1 << 30")]
+    [TestCase("os.splice, pipe, file, 1 << 30")]
+    public void A_copy_into_a_file_is_logged_and_meets_a_full_disk_like_a_write(string copy)
+    {
+        Start($"""
+            open('source', 'wb').write(bytes(20000)); source = os.open('source', os.O_RDONLY)
+            pipe, into = os.pipe(); os.write(into, bytes(20000))
+            {OpenLog}; attempt({copy}); attempt({copy})
+            """);
+
+        _keeper.FailDisk(DiskFault.Full);
         _keeper.Advance(200 * Second, Limit);
 
-        Assert.That(Notes(), Is.EqualTo([$"{_keeper.UsesIoUring}"]));
+        Assert.That(Notes(), Is.EqualTo(["8192", "ENOSPC"]));
+        Assert.That(Calls(), Is.EqualTo(["open log", "write log 20000 short", "write log 11808 ENOSPC"]));
+    }
+
+    [Test]
+    public void A_full_disk_fails_openat2_only_if_it_creates_a_file()
+    {
+        Start($"{OpenAt2}\ntime.sleep(100); note(openat2(b'disk/a', os.O_RDWR), openat2(b'disk/b', os.O_RDWR | os.O_CREAT))");
+
+        _keeper.FailDisk(DiskFault.Full);
+        _keeper.Advance(200 * Second, Limit);
+
+        Assert.That(Notes(), Is.EqualTo(["ENOENT ENOSPC"]));
+        Assert.That(Calls(), Is.EqualTo(["open b ENOSPC"]));
+    }
+
+    [Test]
+    public void The_file_log_lists_the_resolved_paths_of_what_the_program_and_its_children_execute_or_read()
+    {
+        var log = Path.Combine(_directory.Path, "files");
+        _keeper.Dispose();
+        _keeper = new Timekeeper(fileLog: log);
+
+        Start($"""
+            import shutil
+            {OpenAt2}
+            for name in 'read', 'second', 'written', 'both': open(name, 'w').close()
+            shutil.copyfile('/bin/true', 'interpreter'); open('script', 'w').write('#!./interpreter')
+            os.chmod('interpreter', 0o755); os.chmod('script', 0o755); os.symlink('read', 'link')
+            open('link'); openat2(b'second', os.O_RDONLY); open('both', 'r+'); os.open('disk', os.O_RDONLY); attempt(open, 'missing')
+            os.spawnl(os.P_WAIT, './script', 'script'); note(os.readlink('/proc/self/exe'))
+            note(next(line.split()[-1] for line in open('/proc/self/maps') if '/ld-' in line))
+            """);
+
+        var files = File.ReadAllLines(log);
+        var own = files.Where(file => Path.GetDirectoryName(file) == _directory.Path).Select(Path.GetFileName);
+        Assert.That(own, Is.EqualTo(["read", "second", "script", "interpreter"]));
+        Assert.That(files, Is.SupersetOf(Notes()[1..]).And.All.StartsWith("/"));
+        Assert.That(Notes(), Has.Length.EqualTo(3));
     }
 
     [Test]

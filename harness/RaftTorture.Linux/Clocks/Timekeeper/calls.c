@@ -16,7 +16,7 @@ static const struct {
     {__NR_timerfd_settime, begin_timer_call},  {__NR_timerfd_gettime, begin_timer_call}, {__NR_alarm, begin_timer_call},
     {__NR_setitimer, begin_timer_call},        {__NR_getitimer, begin_timer_call},       {__NR_timer_create, begin_timer_call},
     {__NR_timer_settime, begin_timer_call},    {__NR_timer_gettime, begin_timer_call},   {__NR_timer_delete, begin_timer_call},
-    {__NR_timer_getoverrun, begin_timer_call}, {__NR_io_uring_setup, begin_io_uring},
+    {__NR_timer_getoverrun, begin_timer_call},
 };
 
 /*
@@ -31,6 +31,7 @@ static void await_exit(struct thread *t, i64 number) {
 }
 
 void begin_call(struct thread *t, registers *r) {
+    if (r->number == __NR_execve || r->number == __NR_execveat) return begin_exec(t, r);
     if (needs_exit_stop(r->number)) await_exit(t, r->number);
     for (int n = 0; n < COUNT(handlers); n++)
         if (handlers[n].number == r->number) return handlers[n].begin(t, r);
@@ -44,7 +45,7 @@ void begin_call(struct thread *t, registers *r) {
 enum { LOAD = BPF_LD | BPF_W | BPF_ABS, EQUALS = BPF_JMP | BPF_JEQ, HAS_BITS = BPF_JMP | BPF_JSET };
 enum { NUMBER = 0, ARCHITECTURE = 4, ARGUMENTS = 16, UPPER_HALF = 4 };
 
-static struct sock_filter filter[512];
+static struct sock_filter filter[640];
 static int filter_length;
 
 static void emit(int code, unsigned value, int then, int otherwise) {
@@ -82,7 +83,9 @@ static void allow_by_arguments(int number) {
         break;
     case __NR_open:
     case __NR_openat:
-        load_argument(number == __NR_open ? 1 : 2, 0), emit(BPF_ALU | BPF_AND, O_CREAT, 0, 0), allow_if(EQUALS, 0);
+        load_argument(number == __NR_open ? 1 : 2, 0);
+        if (logs_files()) emit(HAS_BITS, O_ACCMODE, 0, 3); /* A read-only open skips the next line's three instructions. */
+        emit(BPF_ALU | BPF_AND, O_CREAT, 0, 0), allow_if(EQUALS, 0);
         break;
     case __NR_write:
     case __NR_writev:
@@ -109,6 +112,10 @@ i64 install_filter(void) {
     enum { CALL_NUMBERS = 512 };
     static const unsigned architecture[] = {AUDIT_ARCHITECTURE};
     emit(LOAD, ARCHITECTURE, 0, 0), allow_unless_among(architecture, COUNT(architecture)), emit(LOAD, NUMBER, 0, 0);
+
+    /* Timers and disk calls in a ring could be neither held nor failed. Libraries such as libuv fall back to plain calls. */
+    emit(EQUALS, __NR_io_uring_setup, 0, 1), emit(BPF_RET, SECCOMP_RET_ERRNO | ENOSYS, 0, 0);
+    if (logs_files()) emit_block(__NR_execve, 0), emit_block(__NR_execveat, 0);
     for (int n = 0; n < COUNT(handlers); n++) emit_block(handlers[n].number, 0);
     for (int n = 0; n < disk_call_count; n++) emit_block(disk_calls[n].number, 0);
     for (int n = 0; n < timed_call_count; n++) emit_block(timed_calls[n].number, &timed_calls[n]);

@@ -14,8 +14,9 @@ const struct named_call disk_calls[] = {
     {__NR_sync_file_range, "sync_file_range"}, {__NR_io_submit, "io_submit"},
     {__NR_rename, "rename"}, {__NR_renameat, "rename"}, {__NR_renameat2, "rename"}, {__NR_unlink, "unlink"}, {__NR_unlinkat, "unlink"},
     {__NR_write, "write"}, {__NR_pwrite64, "write"}, {__NR_writev, "write"}, {__NR_pwritev, "write"}, {__NR_pwritev2, "write"},
-    {__NR_open, "open"}, {__NR_openat, "open"}, {__NR_creat, "open"}, {__NR_mkdir, "mkdir"}, {__NR_mkdirat, "mkdir"},
-    {__NR_fallocate, "fallocate"}, {__NR_ftruncate, "ftruncate"},
+    {__NR_copy_file_range, "write"}, {__NR_splice, "write"}, {__NR_sendfile, "write"},
+    {__NR_open, "open"}, {__NR_openat, "open"}, {__NR_openat2, "open"}, {__NR_creat, "open"},
+    {__NR_mkdir, "mkdir"}, {__NR_mkdirat, "mkdir"}, {__NR_fallocate, "fallocate"}, {__NR_ftruncate, "ftruncate"},
 };
 const int disk_call_count = COUNT(disk_calls);
 
@@ -26,11 +27,6 @@ static const char *data;
 static int has_written, has_refused_submission;
 
 /* --- What a call does, and to which file --- */
-
-static char *append(char *to, const char *text) {
-    while ((*to = *text++)) to++;
-    return to;
-}
 
 /* Returns the end of the path, after which the name of a file still fits. */
 static char *read_link(const char *link, char *path) {
@@ -47,13 +43,8 @@ static void find_open_path(const struct thread *t, int file, char *path) {
 /* Finds the path of a name in the program's memory, without links in its directory. Returns whether there is such a file. */
 static int find_named_path(const struct thread *t, int directory, i64 address, char *path) {
     char name[PATH_BYTES], whole[64 + PATH_BYTES], link[64];
-    i64 first = earlier(PATH_BYTES - 1, PAGE_BYTES - address % PAGE_BYTES); /* The next page need not be mapped. */
-    name[first] = name[PATH_BYTES - 1] = 0;
-    if (read_memory(t->id, address, name, first)) return 0;
-    read_memory(t->id, address + first, name + first, PATH_BYTES - 1 - first);
-
-    char *start = *name == '/' ? expand_proc(whole, "/proc/#/root", t->id) : link_of(whole, t->id, directory);
-    char *end = append(append(start, "/"), name), *last = end - 1;
+    if (!read_name(t->id, address, name)) return 0;
+    char *end = path_in_proc(whole, t->id, directory, name), *last = end - 1;
     int exists = !CALL(faccessat, AT_FDCWD, whole, 0);
     while (*--last != '/') continue;
     *last++ = 0;
@@ -87,6 +78,46 @@ static struct open_file inspect(const struct thread *t, int file) {
     return found;
 }
 
+/* Returns -1 unless the call is an open that has flags. Those of openat2 are in memory, where the filter cannot see them. */
+static i64 open_flags(const struct thread *t, const registers *r) {
+    i64 flags;
+    if (r->number == __NR_openat2) return read_memory(t->id, r->arg2, &flags, sizeof flags) ? -1 : flags;
+    return r->number == __NR_open ? (unsigned)r->arg1 : r->number == __NR_openat ? (unsigned)r->arg2 : -1L;
+}
+
+/* copy_file_range and splice have the same arguments: the source and its offset, the target and its offset, and the number of bytes. */
+static int is_splice(const registers *r) { return r->number == __NR_copy_file_range || r->number == __NR_splice; }
+
+static int is_copy(const registers *r) { return is_splice(r) || r->number == __NR_sendfile; }
+
+static int is_vector(const registers *r) { return r->number == __NR_writev || r->number == __NR_pwritev || r->number == __NR_pwritev2; }
+
+static int written_file(const registers *r) { return is_splice(r) ? r->arg2 : r->arg0; }
+
+/* The argument of a write that has its number of bytes, or of buffers. */
+static u64 *write_count(registers *r) { return argument(r, is_splice(r) ? 4 : r->number == __NR_sendfile ? 3 : 2); }
+
+/* A copy points to its offset, or has null for the position of the file. */
+static i64 copy_offset(const struct thread *t, i64 address, i64 position) {
+    i64 offset;
+    return address && !read_memory(t->id, address, &offset, sizeof offset) ? offset : position;
+}
+
+/* A copy often asks for far more than its source has. An empty pipe does not tell what it will have. */
+static i64 copied_bytes(const struct thread *t, registers r) {
+    enum { FIONREAD = 0x541b };
+    int file = is_splice(&r) ? r.arg0 : r.arg1, in_pipe = 0;
+    i64 asked = *write_count(&r) > NEVER ? NEVER : *write_count(&r);
+    struct open_file source = inspect(t, file);
+    if (source.is_regular) {
+        i64 left = source.length - copy_offset(t, is_splice(&r) ? r.arg1 : r.arg2, source.position);
+        return left > 0 ? earlier(asked, left) : 0;
+    }
+    int copy = borrow_file(t->process, file);
+    CALL(ioctl, copy, FIONREAD, &in_pipe), CALL(close, copy);
+    return in_pipe ? earlier(asked, in_pipe) : asked;
+}
+
 static int write_flags(const registers *r) { return r->number == __NR_pwritev2 ? r->arg5 : 0; }
 
 /* O_SYNC has the bit of O_DSYNC too. */
@@ -95,6 +126,11 @@ static enum disk_kind classify_write(const struct thread *t, int file, int flags
     if (!open.is_regular) return NO_DISK_CALL;
     find_open_path(t, file, path);
     return open.flags & O_DSYNC || flags & SYNC_FLAGS ? SYNC_WRITE : is_data(path) ? WRITE : NO_DISK_CALL;
+}
+
+static enum disk_kind classify_copy(const struct thread *t, const registers *r, char *path) {
+    enum disk_kind kind = classify_write(t, written_file(r), 0, path);
+    return kind && copied_bytes(t, *r) ? kind : NO_DISK_CALL;
 }
 
 static enum disk_kind classify_submission(const struct thread *t, const registers *r, char *path) {
@@ -127,7 +163,7 @@ static enum disk_kind classify(const struct thread *t, const registers *r, char 
         return find_named_path(t, r->arg0, r->arg1, path), NAME;
     case __NR_open: case __NR_creat: case __NR_mkdir:
         return find_named_path(t, AT_FDCWD, r->arg0, path) ? NO_DISK_CALL : ALLOCATION;
-    case __NR_openat: case __NR_mkdirat:
+    case __NR_openat: case __NR_openat2: case __NR_mkdirat:
         return find_named_path(t, r->arg0, r->arg1, path) ? NO_DISK_CALL : ALLOCATION;
     case __NR_fallocate:
         return find_open_path(t, r->arg0, path), (int)r->arg1 & ~KEEP_SIZE ? NO_DISK_CALL : ALLOCATION;
@@ -135,6 +171,8 @@ static enum disk_kind classify(const struct thread *t, const registers *r, char 
         return find_open_path(t, r->arg0, path), NO_DISK_CALL;
     case __NR_io_submit:
         return classify_submission(t, r, path);
+    case __NR_copy_file_range: case __NR_splice: case __NR_sendfile:
+        return classify_copy(t, r, path);
     default:
         return r->arg2 ? classify_write(t, r->arg0, write_flags(r), path) : NO_DISK_CALL;
     }
@@ -159,17 +197,18 @@ static int find_new_name(const struct thread *t, const registers *r, char *path)
     return exists;
 }
 
-static int truncates(const registers *r) {
-    return r->number == __NR_ftruncate || r->number == __NR_creat || (r->number == __NR_open && r->arg1 & O_TRUNC)
-        || (r->number == __NR_openat && r->arg2 & O_TRUNC);
+static int truncates(const struct thread *t, const registers *r) {
+    i64 flags = open_flags(t, r);
+    return r->number == __NR_ftruncate || r->number == __NR_creat || (flags >= 0 && flags & O_TRUNC);
 }
 
 static void add_to_log(const struct thread *t, const registers *r, const struct disk_call *call, const char *fault) {
     char renamed[PATH_BYTES];
     const char *file = call->kind == FLUSH && !*call->path ? "" : name_in_data(call->path);
     *renamed = 0;
-    if (!logs_calls() || !file || !(call->kind || truncates(r)) || (call->kind == NAME && !find_new_name(t, r, renamed))) return;
+    if (!logs_calls() || !file || !(call->kind || truncates(t, r)) || (call->kind == NAME && !find_new_name(t, r, renamed))) return;
     i64 bytes = r->number == __NR_write || r->number == __NR_pwrite64 ? (i64)r->arg2
+        : is_copy(r) ? copied_bytes(t, *r)
         : r->number == __NR_ftruncate ? (i64)r->arg1 : call->kind ? -1 : 0;
     const char *name = !call->kind ? "truncate" : call->kind == SYNC_WRITE ? "sync-write" : call->name;
     log_call(name, bytes, fault, file, name_in_data(renamed) ?: renamed);
@@ -179,13 +218,14 @@ static void add_to_log(const struct thread *t, const registers *r, const struct 
 
 static void end_short_write(struct thread *t, registers *r) {
     if (t->short_write.address) write_memory(t->id, t->short_write.address, &t->short_write.length, sizeof(i64));
-    r->arg2 = t->short_write.count;
+    *write_count(r) = t->short_write.count;
     set_registers(t, r);
 }
 
 static i64 write_offset(const struct thread *t, const registers *r) {
-    struct open_file open = inspect(t, r->arg0);
+    struct open_file open = inspect(t, written_file(r));
     if (open.flags & O_APPEND || write_flags(r) & RWF_APPEND) return open.length;
+    if (is_copy(r)) return copy_offset(t, is_splice(r) ? r->arg3 : 0, open.position);
     return r->number == __NR_write || r->number == __NR_writev || (i64)r->arg3 < 0 ? open.position : (i64)r->arg3;
 }
 
@@ -195,19 +235,18 @@ static i64 write_offset(const struct thread *t, const registers *r) {
  */
 static int shorten(struct thread *t, registers *r) {
     static struct { i64 base, length; } buffers[1024];
-    int is_vector = r->number != __NR_write && r->number != __NR_pwrite64;
-    i64 bytes = is_vector ? 0 : r->arg2, offset = write_offset(t, r), last = 0;
-    if (is_vector && (r->arg2 > COUNT(buffers) || read_memory(t->id, r->arg1, buffers, r->arg2 * sizeof *buffers))) return 0;
-    for (u64 n = 0; is_vector && n < r->arg2; n++) bytes += buffers[n].length;
+    i64 bytes = is_vector(r) ? 0 : is_copy(r) ? copied_bytes(t, *r) : (i64)r->arg2, offset = write_offset(t, r), last = 0;
+    if (is_vector(r) && (r->arg2 > COUNT(buffers) || read_memory(t->id, r->arg1, buffers, r->arg2 * sizeof *buffers))) return 0;
+    for (u64 n = 0; is_vector(r) && n < r->arg2; n++) bytes += buffers[n].length;
     i64 kept = PAGE_BYTES - offset % PAGE_BYTES;
     if (kept >= bytes) return 0;
     kept += (bytes - kept) / 2 / PAGE_BYTES * PAGE_BYTES;
 
-    while (is_vector && buffers[last].length < kept) kept -= buffers[last++].length;
-    t->short_write.count = r->arg2, t->short_write.length = buffers[last].length;
-    t->short_write.address = is_vector ? r->arg1 + last * sizeof *buffers + sizeof(i64) : 0;
-    if (is_vector && write_memory(t->id, t->short_write.address, &kept, sizeof kept)) return 0;
-    r->arg2 = is_vector ? last + 1 : kept;
+    while (is_vector(r) && buffers[last].length < kept) kept -= buffers[last++].length;
+    t->short_write.count = *write_count(r), t->short_write.length = buffers[last].length;
+    t->short_write.address = is_vector(r) ? r->arg1 + last * sizeof *buffers + sizeof(i64) : 0;
+    if (is_vector(r) && write_memory(t->id, t->short_write.address, &kept, sizeof kept)) return 0;
+    *write_count(r) = is_vector(r) ? last + 1 : kept;
     set_registers(t, r);
     t->on_return = end_short_write;
     return 1;
@@ -238,7 +277,7 @@ static int reports_writeback_errors(const registers *r, enum disk_kind kind) {
 
 /* The call has stored its own data, and still fails for those that were lost before. */
 static void end_flush(struct thread *t, registers *r) {
-    if (r->result >= 0 && take_writeback_error(t, r->arg0)) r->result = -EIO, set_registers(t, r);
+    if (r->result >= 0 && take_writeback_error(t, written_file(r))) r->result = -EIO, set_registers(t, r);
 }
 
 static void let_pass(struct thread *t, registers *r, const struct disk_call *call) {
@@ -267,6 +306,9 @@ static int must_wait(const struct thread *t, const registers *r, enum disk_kind 
 
 void begin_disk_call(struct thread *t, registers *r) {
     struct disk_call call;
+    i64 flags = open_flags(t, r);
+    if (flags >= 0 && !(flags & O_ACCMODE) && logs_files()) t->on_return = log_opened_file;
+    if (flags >= 0 && !(flags & O_CREAT)) return;
     describe(t, r, &call);
     if (!(t->is_held = must_wait(t, r, call.kind))) let_pass(t, r, &call);
 }
@@ -317,7 +359,3 @@ const struct disk_report *report_disk(void) {
 }
 
 void start_disk(const char *data_directory) { data = data_directory; }
-
-static void end_io_uring(struct thread *t, registers *r) { (void)t, report.uses_io_uring |= r->result >= 0; }
-
-void begin_io_uring(struct thread *t, registers *r) { (void)r, t->on_return = end_io_uring; }

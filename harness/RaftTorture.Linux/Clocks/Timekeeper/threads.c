@@ -30,6 +30,11 @@ int starts_with(const char *text, const char *start) {
     return !*start;
 }
 
+char *append(char *to, const char *text) {
+    while ((*to = *text++)) to++;
+    return to;
+}
+
 /* Writes a path in which each # stands for the id. Returns its end. */
 char *expand_proc(char *to, const char *pattern, int id) {
     for (; *pattern; pattern++) {
@@ -109,6 +114,16 @@ static int copy_memory(i64 call, int id, i64 address, const void *own, i64 bytes
 int read_memory(int id, i64 address, void *to, i64 bytes) { return copy_memory(__NR_process_vm_readv, id, address, to, bytes); }
 int write_memory(int id, i64 address, const void *from, i64 bytes) { return copy_memory(__NR_process_vm_writev, id, address, from, bytes); }
 
+/* Reads the name of a file, of at most PATH_BYTES. Returns 0 for a bad address. */
+int read_name(int id, i64 address, char *name) {
+    enum { PAGE_BYTES = 4096 };
+    i64 first = earlier(PATH_BYTES - 1, PAGE_BYTES - address % PAGE_BYTES); /* The next page need not be mapped. */
+    name[first] = name[PATH_BYTES - 1] = 0;
+    if (read_memory(id, address, name, first)) return 0;
+    read_memory(id, address + first, name + first, PATH_BYTES - 1 - first);
+    return 1;
+}
+
 static int copy_file(int id, int flags, int file) {
     int owner = CALL(pidfd_open, id, flags), copy = CALL(pidfd_getfd, owner, file);
     CALL(close, owner);
@@ -127,6 +142,12 @@ int borrow_file(int process, int file) {
 /* Writes the path in /proc of a descriptor. Returns its end. */
 char *link_of(char *to, int id, int file) {
     return expand_proc(expand_proc(to, "/proc/#", id), file == AT_FDCWD ? "/cwd" : "/fd/#", file);
+}
+
+/* Writes the path in /proc of a name that the thread passes to a call such as openat. Returns its end. */
+char *path_in_proc(char *to, int id, int directory, const char *name) {
+    char *start = *name == '/' ? expand_proc(to, "/proc/#/root", id) : link_of(to, id, directory);
+    return append(append(start, "/"), name);
 }
 
 /* Returns 0 unless the descriptor is that of a regular file. */

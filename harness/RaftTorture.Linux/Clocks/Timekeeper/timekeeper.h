@@ -6,6 +6,8 @@
 
 /* --- threads.c: the traced threads, their memory and their files --- */
 
+enum { PATH_BYTES = 1024 };
+
 struct thread {
     int id, process;
     int stat, syscall; /* its open files in /proc */
@@ -18,7 +20,7 @@ struct thread {
     char is_held;                                    /* whether it is stopped before a disk call */
 
     struct {
-        u64 count;           /* the original third argument */
+        u64 count;           /* the original number of bytes, or of buffers */
         i64 address, length; /* of a writev: where the length of a buffer was changed, and what it was */
     } short_write;
 
@@ -45,6 +47,7 @@ extern int thread_count;
 
 i64 parse(const char *digits, int base);
 int starts_with(const char *text, const char *start);
+char *append(char *to, const char *text);
 char *expand_proc(char *to, const char *pattern, int id);
 int open_proc(const char *pattern, int id, int flags);
 i64 read_proc(const char *pattern, int id, void *to, int bytes);
@@ -56,8 +59,10 @@ void forget_thread(int id);
 int outer_thread_id(int process, int inner_id);
 int read_memory(int id, i64 address, void *to, i64 bytes);
 int write_memory(int id, i64 address, const void *from, i64 bytes);
+int read_name(int id, i64 address, char *name);
 int borrow_file(int process, int file);
 char *link_of(char *to, int id, int file);
+char *path_in_proc(char *to, int id, int directory, const char *name);
 int stat_regular_file(int id, int file, struct stat *status);
 u64 *argument(registers *r, int index);
 int get_registers(struct thread *t, registers *r);
@@ -147,6 +152,15 @@ void start_call_log(const char *path);
 int logs_calls(void);
 void log_call(const char *name, i64 bytes, const char *fault, const char *file, const char *new_name);
 
+/* --- filelog.c: the log of the files that the program executes or reads --- */
+
+void name_file_log(const char *path);
+int logs_files(void);
+void open_file_log(void);
+void log_opened_file(struct thread *t, registers *r);
+void begin_exec(struct thread *t, registers *r);
+void log_mapped_files(int id);
+
 /* --- disk.c: disk calls, which can be held and can fail --- */
 
 /* These three are DiskHold, DiskCallKind and DiskFault in C#, which describe them. */
@@ -154,7 +168,7 @@ enum disk_hold { NO_CALLS, FLUSHES, ALL_CALLS, WAITING_CALLS, CALLS_AND_WRITES }
 enum disk_kind { NO_DISK_CALL, FLUSH, NAME, WRITEBACK, SYNC_WRITE, ASYNC_FLUSH, WRITE, ALLOCATION };
 enum disk_fault { NO_FAULT, IO_ERROR, FULL, SHORT_WRITES };
 
-enum { O_CREAT = 0100, NAME_OF_CALL_BYTES = 16, PATH_BYTES = 1024 };
+enum { O_ACCMODE = 3, O_CREAT = 0100, NAME_OF_CALL_BYTES = 16 };
 
 /* The variants of a call share one name, which is the same on every architecture. */
 struct named_call { short number; char name[NAME_OF_CALL_BYTES]; };
@@ -171,13 +185,11 @@ struct disk_call {
 };
 
 struct disk_report {
-    i64 uses_io_uring;
     struct disk_call held, failed; /* the first that waits, and the first that the last fault has hit */
 };
 
 void start_disk(const char *data_directory);
 void begin_disk_call(struct thread *t, registers *r);
-void begin_io_uring(struct thread *t, registers *r);
 void hold_disk(enum disk_hold hold);
 void fail_disk(enum disk_fault fault);
 void release_disk_call(void);
