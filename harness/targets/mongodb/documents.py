@@ -82,7 +82,9 @@ class Documents:
         return "OK " + (found[0]["value"] if isinstance(found[0]["value"], str) else json.dumps(found[0]["value"]))
 
     def update(self, query: Document, change: Document, upsert: bool) -> Document:
-        updates = [{"q": query, "u": change, "upsert": upsert}]
+        """Each document counts its writes. An update that only inserts must leave an existing document unchanged."""
+        operator = "$setOnInsert" if "$setOnInsert" in change else "$inc"
+        updates = [{"q": query, "u": {**change, operator: {**change.get(operator, {}), "writes": 1}}, "upsert": upsert}]
         return self.node.ask({"update": "documents", "updates": updates, "writeConcern": self.write_concern}, "test")
 
     def compare_and_set(self, key: str, expected: str, value: str) -> str:
@@ -105,25 +107,16 @@ class Documents:
         return "OK"
 
 
-class Status:
-    """The oplog has timestamps instead of indexes, so the applied index is the number of committed writes in it."""
-
-    def __init__(self, node: Node) -> None:
-        self.node = node
-        self.applied = 0
-        self.counted_until = bson.Timestamp(0, 0)
-
-    def read(self) -> str:
-        status = self.node.ask({"replSetGetStatus": 1})
-        role = f"{'LEADER' if status['myState'] == PRIMARY else 'FOLLOWER'} {status['term']}"
-        if status["myState"] not in (PRIMARY, SECONDARY):
-            return role
-        committed = min(status["optimes"][name]["ts"] for name in ("lastCommittedOpTime", "appliedOpTime"))
-        if committed > self.counted_until:
-            query = {"ns": "test.documents", "ts": {"$gt": self.counted_until, "$lte": committed}}
-            self.applied += self.node.ask({"count": "oplog.rs", "query": query, **ON_ANY_NODE}, "local")["n"]
-            self.counted_until = committed
-        return f"{role} {self.applied}"
+def read_status(node: Node) -> str:
+    """The applied index is the number of committed writes. The documents count them, because an initial sync starts a new oplog."""
+    status = node.ask({"replSetGetStatus": 1})
+    role = f"{'LEADER' if status['myState'] == PRIMARY else 'FOLLOWER'} {status['term']}"
+    snapshot = status.get("optimes", {}).get("readConcernMajorityOpTime")
+    if status["myState"] not in (PRIMARY, SECONDARY) or not (snapshot and snapshot["ts"].time):
+        return role  # The read would wait for a committed snapshot.
+    pipeline = [{"$group": {"_id": None, "writes": {"$sum": "$writes"}}}]
+    command = {"aggregate": "documents", "pipeline": pipeline, "cursor": {}, "readConcern": {"level": "majority"}, **ON_ANY_NODE}
+    return f"{role} {sum(group['writes'] for group in node.ask(command, 'test')['cursor']['firstBatch'])}"
 
 
 def initiate(address: str, members: str) -> None:
@@ -142,13 +135,12 @@ def initiate(address: str, members: str) -> None:
 def serve(address: str, concern: str, members: str) -> None:
     """Sends each operation to the node that its own node takes for the primary, so that a deposed primary keeps some clients."""
     nodes = {each: Node(each) for each in members.split(",")}
-    status = Status(nodes[address])
     for line in sys.stdin:
         verb, *arguments = line.split()
         is_sent = False
         try:
             if verb == "L":
-                answer = status.read()
+                answer = read_status(nodes[address])
             elif verb == "READ-LOCAL":
                 answer = Documents(nodes[address], is_majority=True).read(arguments[0], is_local=True)
             elif verb == "STEP-DOWN":

@@ -1,11 +1,11 @@
 # A replica set of MongoDB. Tried with 8.3.
 # With concern=majority clients write with w: majority and read with the concern linearizable. With concern=one they use w: 1 and local.
-# By default a node waits 15 s for its clients after SIGTERM. The oplog is large, because the client program counts the writes in it.
+# By default a node waits 15 s for its clients after SIGTERM.
 name: mongodb
 install: micromamba install -c conda-forge mongodb; apt-get install python3-bson
 version-command: [mongod, --version]
 command: [mongod, --replSet, test, --bind_ip, "{ip}", --port, "{port.client}", --dbpath, "{data}", --nounixsocket, --quiet,
-  --oplogSize, "2048", --wiredTigerCacheSizeGB, "0.25", --setParameter, diagnosticDataCollectionEnabled=false,
+  --wiredTigerCacheSizeGB, "0.25", --setParameter, diagnosticDataCollectionEnabled=false,
   --setParameter, shutdownTimeoutMillisForSignaledShutdown=1000]
 directory: "{data}"
 ports: {client: 27017}
