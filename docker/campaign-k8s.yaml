@@ -1,4 +1,4 @@
-# A campaign in four shards on Kubernetes (1.29 or newer). docs/worlds/containers.md has the commands to run it.
+# A campaign in four shards on Kubernetes (1.30 or newer). docs/worlds/containers.md has the commands to run it.
 # Each shard is a job with its own volume claim, so that no ReadWriteMany volume is needed. A pod that is deleted or evicted is replaced,
 # and resumes from the journal in its claim. The job campaign-merge is suspended until you resume it, and its result is the verdict.
 # Finished jobs do not run again, and their claims keep the old results, so delete both before the next campaign.
@@ -40,8 +40,9 @@ items:
                 args: [campaign, campaign.yaml, --out, /results/shard, --defer-verdict]
                 resources: {requests: {cpu: "1", memory: 1Gi}, limits: {cpu: "2"}}
                 volumeMounts: [{name: plan, mountPath: /plan}, {name: results, mountPath: /results}]
-                # For the netns world, uncomment the next line.
-                # securityContext: {capabilities: {add: [SYS_ADMIN, NET_ADMIN, SYS_PTRACE]}, seccompProfile: {type: Unconfined}}
+                # For the netns world, uncomment the next two lines.
+                # securityContext: {capabilities: {add: [SYS_ADMIN, NET_ADMIN, SYS_PTRACE]},
+                #   seccompProfile: {type: Unconfined}, appArmorProfile: {type: Unconfined}}
               env: [{name: RAFTTORTURE_SHARD, value: 1/4}]
           volumes:
             - &plan {name: plan, configMap: {name: campaign-plan}}

@@ -7,7 +7,7 @@ version: "3.8"
 services:
   shard:
     image: ${HARNESS_IMAGE:-rafttorture/harness}
-    command: campaign /campaign.yaml --out /results/${CAMPAIGN_RUN:-}
+    command: campaign /campaign.yaml --out /results/${CAMPAIGN_RUN:-} --defer-verdict
     environment:
       RAFTTORTURE_SHARD: "{{.Task.Slot}}/4" # The total must equal the number of replicas.
     configs:

@@ -1,4 +1,4 @@
-# A validation of your own Raft in several pods (Kubernetes 1.29 or newer). docs/ci/shards.md has the commands to run it.
+# A validation of your own Raft in several pods (Kubernetes 1.30 or newer). docs/ci/shards.md has the commands to run it.
 # The indexed job runs one shard in each pod. The job validate-merge is suspended until you resume it, and its result is the verdict.
 # Change the image, the name of the target file, the budget, and the number of shards in its three places.
 apiVersion: v1
@@ -50,6 +50,7 @@ items:
               securityContext:
                 capabilities: {add: [SYS_ADMIN, NET_ADMIN, SYS_PTRACE]}
                 seccompProfile: {type: Unconfined}
+                appArmorProfile: {type: Unconfined} # The default profile denies every mount.
               volumeMounts: &mounts [{name: results, mountPath: /results}]
           volumes: &volumes [{name: results, persistentVolumeClaim: {claimName: validate}}]
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics;
 using RaftTorture.Docker.Helper;
 using RaftTorture.Docker.Images;
 using RaftTorture.Systems.Reference;
@@ -39,6 +40,33 @@ public sealed class DockerFolderTests
             var port = node.All("--client-port").Single();
             Assert.That(node.Ports, Is.EqualTo(new[] { $"127.0.0.1:{port}:{port}" }));
         }
+    }
+
+    [TestCase("validate-k8s.yaml")]
+    [TestCase("campaign-k8s.yaml")]
+    public void A_pod_without_a_seccomp_profile_has_no_AppArmor_profile_either(string file) => Assert.That(
+        DockerFolder.Read(file), Does.Contain("seccompProfile: {type: Unconfined}").And.Contain("appArmorProfile: {type: Unconfined}"));
+
+    [TestCase("validate-k8s.yaml")]
+    [TestCase("campaign-k8s.yaml")]
+    [TestCase("campaign-swarm.yaml")]
+    public void A_scheduler_does_not_restart_a_shard_for_its_verdict(string file) =>
+        Assert.That(DockerFolder.Read(file), Does.Contain(" --defer-verdict"));
+
+    [TestCase("SuccessCriteriaMet Complete", "Complete", ExpectedResult = 0)]
+    [TestCase("Complete", "FailureTarget Failed", ExpectedResult = 1)]
+    [TestCase("FailureTarget Failed", "Failed", ExpectedResult = 1)]
+    [TestCase("", "Complete", ExpectedResult = 2)]
+    [Platform(Exclude = "Win", Reason = "it needs sh")]
+    public int The_Kubernetes_script_ends_with_the_verdict_of_the_merge(string shard, string merge)
+    {
+        var kubectl = $$"""
+            kubectl() { [ "$1" != get ] || if [ "$3" = merge ]; then echo {{merge}}; else echo {{shard}} | grep .; fi; }
+
+            """;
+        using var shell = Process.Start("sh", ["-c", kubectl + DockerFolder.Read("merge-k8s.sh"), "sh", "merge", "shard"]);
+        shell.WaitForExit();
+        return shell.ExitCode;
     }
 
     [Test]

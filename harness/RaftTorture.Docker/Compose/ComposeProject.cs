@@ -166,17 +166,15 @@ internal sealed class ComposeProject
     /// Makes a service a node: it keeps its addresses, stays down after a kill, and publishes only what the harness needs.
     /// </summary>
     /// <param name="volume">The volume of its disk; null if it gets none.</param>
-    /// <param name="published">The address on which the engine publishes its ports, and those ports; null if the harness needs
-    /// none.</param>
+    /// <param name="published">The ports that the engine publishes; null if the harness needs none.</param>
     /// <returns>Its addresses in the networks between the nodes.</returns>
-    public ImmutableArray<IPAddress> MakeNode(string name, string? volume, (string Address, PublishedPorts Ports)? published)
+    public ImmutableArray<IPAddress> MakeNode(string name, string? volume, PublishedPorts? published)
     {
         var node = FindService(name);
         node.Fields.Set("restart", "no");
         (node.Fields.Find("deploy") as YamlMappingNode)?.Children.Remove("restart_policy");
-        node.Fields.Children["ports"] = new YamlSequenceNode(published is var (address, ports)
-            ? ports.Ports.Select(port => ComposeYaml.Quote($"{address}:{port.Value}:{Cluster.Ports[name][port.Key]}"))
-            : []);
+        node.Fields.Children["ports"] = new YamlSequenceNode(
+            published?.Ports.Keys.Select(port => ComposeYaml.Quote($"{published.AuthorityOf(port)}:{Cluster.Ports[name][port]}")) ?? []);
         if (volume is not null)
         {
             _model.Root.Ensure("volumes").Children[volume] = new YamlMappingNode { { "external", "true" }, { "name", volume } };

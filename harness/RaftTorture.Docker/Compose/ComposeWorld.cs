@@ -104,10 +104,7 @@ internal sealed class ComposeWorld : ContainerWorld
 
         NodeEndpoint MakeNode(string node, PublishedPorts? published)
         {
-            var addresses = _project.MakeNode(
-                node,
-                _project.DataPath is null ? null : VolumeOf(node),
-                reach is NodeReach.Published { BindAddress: var address } ? (address, published!) : null);
+            var addresses = _project.MakeNode(node, _project.DataPath is null ? null : VolumeOf(node), published);
             return new NodeEndpoint(node, addresses[0], _options.Data.Path)
             {
                 OtherAddresses = addresses[1..],

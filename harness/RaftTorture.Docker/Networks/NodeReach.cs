@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Net.Sockets;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Ports;
 using RaftTorture.Systems;
@@ -21,9 +22,8 @@ internal abstract record NodeReach
     /// The harness connects through published ports, because the engine is on another or a virtual machine, or the harness is in its own
     /// network namespace.
     /// </summary>
-    /// <param name="Host">The engine's machine.</param>
-    /// <param name="BindAddress">The address on which the engine publishes the ports.</param>
-    internal sealed record Published(string Host, string BindAddress) : NodeReach
+    /// <param name="Host">The address of the engine's machine. The ports are published on no other, because nodes have no TLS.</param>
+    internal sealed record Published(string Host) : NodeReach
     {
         /// <summary>The notice for the user.</summary>
         public string Notice => $"the nodes are reached by ports that the engine publishes on {Host}: their own addresses cannot be reached from here";
@@ -33,20 +33,17 @@ internal abstract record NodeReach
     /// <param name="kernel">The engine's machine.</param>
     /// <param name="cancellation">Cancels the call.</param>
     public static async Task<NodeReach> FindAsync(Uri engine, IKernel kernel, CancellationToken cancellation) =>
-        Of(engine, NetworkIdentity.Own(), await kernel.AskAsync(new WhichNetwork(), cancellation));
+        await kernel.AskAsync(new WhichNetwork(), cancellation) == NetworkIdentity.Own()
+            ? new Direct()
+            : new Published($"{await AddressOfAsync(engine, cancellation)}");
 
-    /// <param name="engine">The engine's address.</param>
-    /// <param name="here">The network of the harness.</param>
-    /// <param name="there">The network of the engine.</param>
-    public static NodeReach Of(Uri engine, NetworkIdentity here, NetworkIdentity there)
+    /// <summary>An engine in a virtual machine with a local socket also publishes ports locally.</summary>
+    private static async Task<IPAddress> AddressOfAsync(Uri engine, CancellationToken cancellation)
     {
-        if (here == there)
-            return new Direct();
-        // An engine in a virtual machine with a local socket also publishes ports locally. They are bound to loopback, so that other
-        // machines cannot reach the nodes.
-        return !EngineEndpoint.IsLocal(engine) && !engine.IsLoopback
-            ? new Published(engine.Host, $"{IPAddress.Any}")
-            : new Published($"{IPAddress.Loopback}", $"{IPAddress.Loopback}");
+        if (EngineEndpoint.IsLocal(engine) || engine.IsLoopback)
+            return IPAddress.Loopback;
+        var addresses = await Dns.GetHostAddressesAsync(engine.IdnHost, cancellation);
+        return addresses.OrderBy(address => address.AddressFamily != AddressFamily.InterNetwork).First();
     }
 
     /// <summary>Finds fixed published ports for each node; null for nodes that are reached by their address.</summary>

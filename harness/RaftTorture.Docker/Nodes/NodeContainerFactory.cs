@@ -73,7 +73,7 @@ internal sealed record NodeContainerFactory(
         create.HostConfig.LogConfig = new LogConfig { Type = ContainerProcess.LogDriver };
         create.HostConfig.Sysctls = Sysctls;
         create.NetworkingConfig!.EndpointsConfig[Network.Name].IPAMConfig = new EndpointIPAMConfig { IPv4Address = $"{endpoint.Address}" };
-        if (Network.NodeReach is NodeReach.Published { BindAddress: var address })
+        if (Network.NodeReach is NodeReach.Published { Host: var address })
         {
             foreach (var binding in create.HostConfig.PortBindings.Values.SelectMany(bindings => bindings))
                 binding.HostIP = address;

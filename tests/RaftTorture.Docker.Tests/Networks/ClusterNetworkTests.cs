@@ -19,7 +19,7 @@ public sealed class ClusterNetworkTests
             ? $$"""{"ApiVersion":"1.41","MinAPIVersion":"1.12","Components":[{"Name":"{{component}}"}]}"""
             : """{"Id":"1"}"""));
         using var engine = await ContainerEngine.ConnectAsync(fake.Address, null, None);
-        NodeReach nodeReach = isPublished ? new NodeReach.Published("build", "0.0.0.0") : new NodeReach.Direct();
+        NodeReach nodeReach = isPublished ? new NodeReach.Published("build") : new NodeReach.Direct();
         await ClusterNetwork.CreateAsync(engine, nodeReach, publishesPorts: false, RunLabels.OfOwn("test"), None);
         Assert.That(fake.Requests.Single(each => each.Line.EndsWith("/networks/create", StringComparison.Ordinal)).Body, Does.Contain($"\"Internal\":{(isInternal ? "true" : "false")}"));
     }

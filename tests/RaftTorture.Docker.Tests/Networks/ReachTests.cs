@@ -16,21 +16,17 @@ namespace RaftTorture.Docker.Tests.Networks;
 public sealed class ReachTests
 {
     private static readonly CancellationToken None = CancellationToken.None;
-    private static readonly NetworkIdentity Here = new("boot", "net:[2]");
-    private static readonly NodeReach Far = new NodeReach.Published("build", "0.0.0.0");
+    private static readonly NodeReach Far = new NodeReach.Published("build");
 
-    [TestCase("unix:///var/run/docker.sock")]
-    [TestCase("tcp://10.0.0.7:2375")]
-    public void In_the_network_of_the_engine_nodes_are_reached_by_their_own_addresses(string engine) =>
-        Assert.That(NodeReach.Of(EngineEndpoint.Parse(engine), Here, Here), Is.TypeOf<NodeReach.Direct>());
-
-    [TestCase("tcp://10.0.0.7:2375", "10.0.0.7", "0.0.0.0")]
-    [TestCase("tcp://build", "build", "0.0.0.0")]
-    [TestCase("unix:///var/run/docker.sock", "127.0.0.1", "127.0.0.1")]
-    [TestCase("tcp://localhost:2375", "127.0.0.1", "127.0.0.1")]
-    public void Outside_the_network_of_the_engine_nodes_are_reached_by_ports_published_on_its_host(
-        string engine, string host, string bind) =>
-        Assert.That(NodeReach.Of(EngineEndpoint.Parse(engine), Here, DistantKernel.Network), Is.EqualTo(new NodeReach.Published(host, bind)));
+    [TestCase("tcp://198.18.0.7:2375", "198.18.0.7")]
+    [TestCase("tcp://[fd00::1]:2375", "fd00::1")]
+    [TestCase("unix:///var/run/docker.sock", "127.0.0.1")]
+    [TestCase("tcp://localhost:2375", "127.0.0.1")]
+    public async Task An_engine_in_another_network_publishes_ports_only_on_the_address_by_which_it_is_reached(string engine, string address)
+    {
+        await using var kernel = new DistantKernel();
+        Assert.That(await NodeReach.FindAsync(EngineEndpoint.Parse(engine), kernel, None), Is.EqualTo(new NodeReach.Published(address)));
+    }
 
     [Test]
     public async Task An_engine_that_shares_the_network_of_this_process_is_reached_directly()
