@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using System.Xml.Linq;
 using RaftTorture.Campaigns;
@@ -5,6 +6,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Exports;
+using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
@@ -104,6 +106,27 @@ public class ExportTests
     [Test]
     public void The_repeat_script_passes_on_extra_arguments() =>
         Assert.That(TextOf("repro.sh", Broken), Does.StartWith("#!/bin/sh\n").And.Contain("\nraft_torture run --seed 7 --workload register ").And.EndsWith(" \"$@\"\n"));
+
+    [TestCase("my.yaml", "./my.yaml")]
+    [TestCase("my raft.yaml", "'./my raft.yaml'")]
+    [Platform(Exclude = "Win", Reason = "it needs sh")]
+    public async Task The_commands_in_the_files_of_a_run_work_in_a_clone(string target, string quoted)
+    {
+        var here = Environment.CurrentDirectory;
+        var command = RepeatCommand.For(Broken.Plan with { System = $"{here}/{target}" }, "/runner/raft-torture");
+        var run = Broken with { Environment = [new(RepeatCommand.EnvironmentName, command)] };
+        var script = TextOf("repro.sh", run).Replace("\nfolder=", "\nraft_torture() { printf '%s\\n' \"$@\"; }\nfolder=$1");
+
+        Assert.That(TextOf("summary.md", run), Does.Contain($"\nraft-torture run --seed 7 --system {quoted} "));
+        Assert.That(await ArgumentsAsync(""), Has.Member($"{here}/{target}"));
+        Assert.That(await ArgumentsAsync("/missing"), Has.Member($"./{target}"));
+
+        async Task<string[]> ArgumentsAsync(string root)
+        {
+            using var shell = Process.Start(new ProcessStartInfo("sh", ["-c", script, "sh", root]) { RedirectStandardOutput = true })!;
+            return (await shell.StandardOutput.ReadToEndAsync()).Split('\n');
+        }
+    }
 
     /// <remarks>Elle knows registers and lists, and a failed compare-and-set has read nothing.</remarks>
     [Test]

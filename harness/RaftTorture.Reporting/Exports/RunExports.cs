@@ -59,7 +59,7 @@ public static class RunMarkdown
 
             {operations}Repeat:
 
-            {MarkdownText.Fenced("sh", RepeatCommand.For(record))}
+            {MarkdownText.Fenced("sh", RepeatCommand.ForClone(record))}
             """.ReplaceLineEndings("\n") + "\n";
     }
 
@@ -89,11 +89,13 @@ public static class RepeatScript
     public static string Render(RunRecord record)
     {
         var (program, arguments) = RepeatCommand.Parts(record);
+        var folder = Environment.CurrentDirectory;
+        arguments = RepeatCommand.ReplaceFolder(arguments, folder, isQuoted => isQuoted ? "'\"$folder\"'" : "\"$folder\"");
         var version = record.Environment.FirstOrDefault(entry => entry.Key == RunRecord.SystemVersion).Value;
         return $$"""
             #!/bin/sh
             # Repeats this run: the same operations and faults at the same times. The timing of real processes differs from run to run,
-            # so a rare failure may need several attempts: ./repro.sh --test-count 10
+            # so a rare failure may need several attempts: sh repro.sh --test-count 10
             # On another machine, install raft-torture or run this script in a checkout of RaftTorture.{{VersionComment(version)}}
             raft_torture() {
               if command -v raft-torture > /dev/null; then raft-torture "$@"
@@ -102,6 +104,9 @@ public static class RepeatScript
               fi
             }
 
+            # Where the run was started. On another machine, run this script in the same folder of your clone.
+            folder={{RepeatCommand.Quoted(folder)}}
+            [ -d "$folder" ] || folder=.
             raft_torture {{arguments}} "$@"
 
             """.ReplaceLineEndings("\n");
@@ -136,7 +141,7 @@ public static class RunTestCases
     }
 
     private static string DetailsOf(Verdict verdict, RunRecord record) =>
-        string.Join('\n', [.. verdict.Violations().SelectMany(Story), "", "repeat:", RepeatCommand.For(record)]);
+        string.Join('\n', [.. verdict.Violations().SelectMany(Story), "", "repeat:", RepeatCommand.ForClone(record)]);
 
     private static IEnumerable<string> Story(Violation violation) =>
         [violation.Sentence, .. CoreRow.Of(violation).Select(row => $"  {row.Operation} ({row.Role})")];

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
@@ -22,6 +23,21 @@ public static class RepeatCommand
 
     public static string For(RunRecord record) =>
         record.Environment.FirstOrDefault(entry => entry.Key == EnvironmentName).Value ?? For(record.Plan, FromSources);
+
+    /// <summary>The command for a file that is read elsewhere, where a clone takes the place of the working directory.</summary>
+    public static string ForClone(RunRecord record)
+    {
+        var (command, program) = (For(record), Parts(record).Program);
+        var isOwnPath = program != FromSources && command.StartsWith(program, StringComparison.Ordinal);
+        return ReplaceFolder(isOwnPath ? Installed + command[program.Length..] : command, Environment.CurrentDirectory, _ => ".");
+    }
+
+    /// <summary>Replaces a folder in the paths below it. The slash stays, because a version without one is not a path.</summary>
+    /// <param name="replace">Is told whether the path is within quotes.</param>
+    public static string ReplaceFolder(string command, string folder, Func<bool, string> replace) => Regex.Replace(
+        command,
+        $@"(?<=[ '=@,]){Regex.Escape(folder.Replace("'", @"'\''"))}(?=[/\\])",
+        path => replace(command[..path.Index].Replace(@"'\''", "").Count(c => c == '\'') % 2 == 1));
 
     /// <summary>
     /// Returns the command that tests one or more comma-separated rules on the system of a run. It is null unless a command ran that system
