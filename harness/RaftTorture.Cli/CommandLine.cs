@@ -6,6 +6,7 @@ using System.Text.RegularExpressions;
 using RaftTorture.Cli.Commands;
 using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Simulations;
+using RaftTorture.Running;
 
 namespace RaftTorture.Cli;
 
@@ -60,7 +61,7 @@ public static partial class CommandLine
         // Progress goes only to a terminal, because scripts may treat any output on stderr as a failure.
         var isWatched = Terminal.IsTerminal(error);
         (output, error) = (Terminal.IsTerminal(output) ? output : new WorkflowCommandEscaper(output), new WorkflowCommandEscaper(error));
-        var parsed = Parse(arguments);
+        var parsed = Parse(GivenSecrets.HideInFlags(arguments));
         if (parsed.Action is ParseErrorAction)
             return BadArguments(parsed, error);
         if (parsed.Action is HelpAction)

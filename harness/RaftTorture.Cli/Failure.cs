@@ -21,6 +21,9 @@ public static class Failure
             case PlanException:
                 Say(failure.Message, error);
                 return ExitCode.BadArguments;
+            case var _ when FullDisk.IsCause(failure):
+                Say($"the verdict is unknown: {failure.Message}", error);
+                return ExitCode.Unknown;
             case KernelException:
             case ClusterException or IOException or SocketException or UnauthorizedAccessException or HistoryFormatException or JsonException:
                 Say(failure.Message, error);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Running;
 using RaftTorture.Running.Lockstep;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
@@ -32,6 +33,7 @@ public sealed record ResolvedPlan(Plan Plan, SystemFactory? System)
     /// <exception cref="PlanException">There is no such system, its target file is wrong, or it lacks an option or a fault.</exception>
     public static ResolvedPlan Resolve(Plan written, PlanOrigin origin, SystemFactory? system = null)
     {
+        written = written with { NodeArguments = GivenSecrets.Hide(written.NodeArguments) };
         system ??= FindSystem(written);
         var plan = SystemCatalog.WithCustomFaults(written with { Revision = written.Revision }, system);
         var notes = ImmutableArray.CreateBuilder<string>();

@@ -103,13 +103,42 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
     public async Task<TestRunResult> RunAsync(CancellationToken interrupt)
     {
         var (run, cluster, directory, node) = await OpenAsync(requiresFaults: true, interrupt);
-        return await run.RunAsync(cluster, directory, node, run.Schedule!, interrupt);
+        await using var teardown = new ClusterTeardown(cluster, directory, ReportCleanup);
+        await using var disk = new FullDiskWatch(directory, interrupt);
+        try
+        {
+            return disk.Look() ? Untested() : await run.RunAsync(cluster, teardown, directory, node, disk);
+        }
+        catch (Exception failure) when (disk.Explains(failure))
+        {
+            return Untested();
+        }
+
+        TestRunResult Untested()
+        {
+            var verdict = Verdict.Compose("run", [disk.Unknown]);
+            var record = new RunRecord(
+                run.Plan, [], [], [], [new(Phase.SetUp, 0), new(Phase.Done, 0)], verdict, [.. run.EnvironmentOf(node, new RunClock())]);
+            directory.Try(directory.Plan, () => directory.WritePlan(run.Plan));
+            directory.Try(directory.History, () => File.AppendAllText(directory.History, ""));
+            directory.WriteResults(record);
+            return new TestRunResult(record, directory, StartFailure: null);
+        }
+    }
+
+    /// <summary>Data that did not fit into the store are missing from the evidence, but nothing is left on the machine.</summary>
+    private void ReportCleanup(Exception failure)
+    {
+        if (SpaceShortage.HasEnospc(failure.Message))
+            Warn(failure.Message);
+        else
+            CleanupFailed(failure);
     }
 
     private async Task<TestRunResult> RunAsync(
-        ICluster cluster, RunDirectory directory, string node, ISchedule schedule, CancellationToken interrupt)
+        ICluster cluster, ClusterTeardown teardown, RunDirectory directory, string node, FullDiskWatch disk)
     {
-        await using var teardown = new ClusterTeardown(cluster, directory, CleanupFailed);
+        var (schedule, interrupt) = (Schedule!, disk.Stop);
         directory.WritePlan(Plan);
         using var journal = new RunJournal(directory, Observe(directory));
         directory.WriteChecks((System?.Checks(Plan) ?? new NodeChecks()) with { ClockStartNs = journal.Clock.StartNs });
@@ -121,6 +150,7 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         var workload = Workload ?? WorkloadOf(Plan, cluster);
         RunEvidence evidence;
         ClusterException? startFailure = null;
+        var wasFull = false;
         await using var lateness = new LatenessWatch(journal.Clock);
         try
         {
@@ -129,6 +159,11 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
                 : await Runner.RunAsync(Plan, cluster, workload, (IGeneratedSchedule)schedule, journal, interrupt);
             var sinceHeal = lateness.Since(Phase.Heal, journal.Phases);
             evidence = evidence with { Witnessed = [.. evidence.Witnessed.Select(sinceHeal.Excuse)] };
+            wasFull = disk.Explains(evidence);
+        }
+        catch (Exception failure) when (disk.Explains(failure))
+        {
+            (evidence, wasFull) = (new RunEvidence(RunDirectory.Load(directory.Path).History, [.. journal.Receipts], [], []), true);
         }
         catch (ClusterException failure)
         {
@@ -182,20 +217,38 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         {
             journal.NoticeNew(cluster.Notices);
             journal.Enter(Phase.Check);
-            var decided = await Task.Run(() => RunVerdict.Decide(
-                Plan, schedule, workload.Checker, evidence, directory, System?.Trace, System?.Checkers(Plan, directory)));
+            var decided = await Task.Run(() => wasFull ? disk.Decide(evidence, journal.Clock.StartNs, CheckHistory) : CheckAll());
             journal.Enter(Phase.Done);
             return decided;
         }
+
+        Verdict CheckAll() =>
+            RunVerdict.Decide(Plan, schedule, workload.Checker, evidence, directory, System?.Trace, System?.Checkers(Plan, directory));
+
+        Verdict CheckHistory(RunEvidence earlier) => RunVerdict.Decide(Plan, schedule, workload.Checker, earlier, directory).Parts[0];
     }
 
     /// <summary>Creates the plan's cluster for a purpose other than a run, and takes it down afterwards. No verdict is written.</summary>
     /// <param name="useAsync">Gets the cluster before its start. The world may lack faults of the plan.</param>
+    /// <exception cref="IOException">The disk was full, so that nothing that the cluster did counts.</exception>
     public async Task WithClusterAsync(Func<ICluster, Task> useAsync, CancellationToken interrupt)
     {
         var (_, cluster, directory, _) = await OpenAsync(requiresFaults: false, interrupt);
-        await using (new ClusterTeardown(cluster, directory, CleanupFailed))
-            await useAsync(cluster);
+        await using var teardown = new ClusterTeardown(cluster, directory, ReportCleanup);
+        await using var disk = new FullDiskWatch(directory, interrupt);
+        try
+        {
+            if (!disk.Look())
+                await useAsync(cluster);
+            disk.Look();
+        }
+        catch (Exception failure) when (disk.Explains(failure))
+        {
+            // The failure is the disk's, which is reported below.
+        }
+
+        if (disk.Problem is { } problem)
+            throw FullDisk.Failure(problem);
     }
 
     /// <summary>Checks a recorded run again, and replaces its results and its report.</summary>
@@ -209,7 +262,11 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         var traceFile = recorded.Verdict.Parts.Any(part => part.Checker == TraceVerdictBuilder.Checker) ? RunDirectory.TraceName : null;
         var checker = WorkloadOf(plan, cluster: null).Checker;
         var schedule = new ResolvedPlan(plan, System: null).Schedule;
-        var verdict = RunVerdict.Decide(plan, schedule, checker, evidence, directory, traceFile);
+
+        // The files also have what the nodes did on a full disk.
+        var verdict = FullDiskWatch.ProblemIn(recorded.Verdict) is null
+            ? RunVerdict.Decide(plan, schedule, checker, evidence, directory, traceFile)
+            : recorded.Verdict;
         var record = Diagnosis.Add(recorded with { Verdict = verdict, Incidents = [] });
         directory.WriteResults(record);
         ArtifactWriter.Write(directory, record, withReport: true, withScript: true, warn);
@@ -239,10 +296,12 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         if (OperationPrerequisites.WhyMissing(plan, system) is { } missing)
             throw new PlanException($"{plan.Operation} cannot be tested, because {missing}");
         Programs.DemandFor(plan);
+        GivenSecrets.LearnVariables();
+        var withSecrets = plan with { NodeArguments = GivenSecrets.Reveal(plan.NodeArguments) };
         foreach (var warning in resolved.Notes.AddRange(system?.Warnings ?? []))
             Warn(warning);
         var version = system is null || resolved.World.HasRemoteHosts ? null : await system.VerifyInstalledAsync(plan, interrupt);
-        await using var world = World ?? await WorldSelector.OpenAsync(plan, system, Programs, Container, interrupt);
+        await using var world = World ?? await WorldSelector.OpenAsync(withSecrets, system, Programs, Container, interrupt);
         foreach (var warning in world.Warnings)
             Warn(warning);
         resolved = resolved with { Plan = NemesisCatalog.WithFamilies(plan, kind => world.WhyUnsupported(kind) is null) };
@@ -265,7 +324,6 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
     private KeyValuePair<string, string>[] EnvironmentOf(string node, RunClock clock) =>
     [
         new("raft-torture", Version),
-        new("command line", string.Join(' ', Environment.GetCommandLineArgs().Skip(1))),
         new("node", node),
         .. Programs.Flags.Chunk(2).Select(flag => KeyValuePair.Create(flag[0], FullPath(flag[1]))),
         .. SystemVersion is null ? [] : (KeyValuePair<string, string>[])[new(RunRecord.SystemVersion, SystemVersion)],
@@ -304,10 +362,14 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
 /// <param name="Record">Everything that it recorded, with the verdict.</param>
 /// <param name="Directory">Its files.</param>
 /// <param name="StartFailure">Why the cluster did not start; null if it did. The verdict is then unknown.</param>
-public sealed record TestRunResult(RunRecord Record, RunDirectory Directory, ClusterException? StartFailure);
+public sealed record TestRunResult(RunRecord Record, RunDirectory Directory, ClusterException? StartFailure)
+{
+    /// <summary>Says that the store is full or cannot be written; null otherwise. Further runs would test nothing.</summary>
+    public string? StoreProblem => FullDiskWatch.ProblemIn(Record.Verdict);
+}
 
 /// <summary>Takes a cluster down once, and reports a failure instead of throwing it, so that it replaces no earlier exception.</summary>
-file sealed class ClusterTeardown(ICluster cluster, RunDirectory directory, Action<Exception> failed) : IAsyncDisposable
+internal sealed class ClusterTeardown(ICluster cluster, RunDirectory directory, Action<Exception> failed) : IAsyncDisposable
 {
     private bool _isDone;
 
@@ -319,11 +381,13 @@ file sealed class ClusterTeardown(ICluster cluster, RunDirectory directory, Acti
         try
         {
             await cluster.DisposeAsync();
-            directory.FreeReservedSpace();
+            NodeData.FreeZeros(directory);
         }
         catch (Exception failure)
         {
             failed(failure);
         }
+
+        Traces.OmitSecrets(directory);
     }
 }

@@ -1,5 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Text;
+using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Running;
@@ -35,7 +37,7 @@ public static class ExternalProgram
         try
         {
             var reading = Task.WhenAll(
-                process.StandardOutput.ReadToEndAsync(cancellationToken), process.StandardError.ReadToEndAsync(cancellationToken));
+                ReadEndAsync(process.StandardOutput, cancellationToken), ReadEndAsync(process.StandardError, cancellationToken));
             if (input is not null)
                 await process.StandardInput.WriteAsync(input.AsMemory(), cancellationToken).ConfigureAwait(false);
             process.StandardInput.Close();
@@ -72,6 +74,19 @@ public static class ExternalProgram
         {
             return new($"{command[0]} cannot be run: {missing.Message}");
         }
+    }
+
+    /// <summary>Reads all that a program prints. Beyond the limit it drops the beginning, because results and errors come last.</summary>
+    private static async Task<string> ReadEndAsync(StreamReader from, CancellationToken cancellationToken)
+    {
+        var (text, buffer) = (new StringBuilder(), new char[4096]);
+        while (await from.ReadAsync(buffer, cancellationToken).ConfigureAwait(false) is > 0 and var count)
+        {
+            if (text.Append(buffer, 0, count).Length > BoundedLineReader.MaxDataBytes)
+                text.Remove(0, text.Length / 2);
+        }
+
+        return text.ToString();
     }
 }
 

@@ -399,7 +399,7 @@ public sealed record RunEvidence(
     /// <summary>The name of the witnessed verdict that says which machines have disappeared. It is missing if none has.</summary>
     internal const string Hosts = "hosts";
 
-    /// <summary>The name of the witnessed verdict that says why the history could not be written. It is missing if it could.</summary>
+    /// <summary>The name of the witnessed verdict that says that the store is full or cannot be written. Missing otherwise.</summary>
     internal const string Store = "store";
 
     /// <summary>The name of the witnessed verdict that says which fields of a target file cannot be read. Missing if all can.</summary>

@@ -3,7 +3,6 @@ using RaftTorture.Checking.Checkers.Logs;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults.Triggers;
-using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Systems;
@@ -57,9 +56,6 @@ public interface ISystem
     internal void Starting(string node)
     {
     }
-
-    /// <summary>The secrets of the run, which the system shares with its clients and commands.</summary>
-    internal Secrets Secrets => new();
 
     /// <summary>Called with each line that a node logs, from any thread.</summary>
     internal void Logged(string node, string line)

@@ -198,8 +198,8 @@ public sealed record SystemContext(Plan Plan)
     /// <summary>The values saved during setup. Both versions of a system in one cluster share them.</summary>
     internal ConcurrentDictionary<string, string> Saved { get; } = new();
 
-    /// <summary>The secrets in the run's commands and saved values. Both versions share them.</summary>
-    internal ResponseSecrets Secrets { get; } = new();
+    /// <summary>Omits secrets from the results of operations. Both versions share it.</summary>
+    internal ResponseSecrets Responses { get; } = new();
 
     /// <summary>The number of each process's last request. Both versions share it.</summary>
     internal ConcurrentDictionary<ProcessId, long> Requests { get; } = new();

@@ -4,7 +4,6 @@ using RaftTorture.Linux;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Systems;
 using RaftTorture.Worlds.Nodes;
@@ -27,14 +26,12 @@ internal sealed class WorldNode : IWorldNode, IDisposable
 
     /// <param name="all">The initial members of the cluster, including this node.</param>
     /// <param name="logDirectory">The directory for its log.</param>
-    public WorldNode(
-        NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all, ISystem system, IKernel kernel, string logDirectory, Secrets secrets)
+    public WorldNode(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all, ISystem system, IKernel kernel, string logDirectory)
     {
         (Endpoint, _all, _system, _kernel) = (endpoint, all, system, kernel);
         Directory.CreateDirectory(logDirectory);
         Log = new NodeLog(Path.Combine(logDirectory, "node.log"))
         {
-            Secrets = secrets,
             Echo = line => Logged?.Invoke(Id, line),
             IsExcused = line => How.IsDamaged
                 || (Process is { IsAlive: true, IsEndExpected: true } && !(Process == Stopped.Process && LogsVerdict.IsPanic(line))),

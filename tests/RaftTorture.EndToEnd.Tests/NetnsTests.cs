@@ -117,7 +117,7 @@ public class NetnsTests
     public async Task A_full_store_makes_the_verdict_unknown_and_is_named_as_the_reason()
     {
         Need.Program("python3");
-        const string mountStore = "mount -t tmpfs -o size=200k tmpfs \"$5\" && exec \"$@\""; // The fifth word of the command is the store.
+        const string mountStore = "mount -t tmpfs -o size=4300k tmpfs \"$5\" && exec \"$@\""; // The fifth word of the command is the store.
         using var run = TortureRun.StartUnder(
             ["unshare", Environment.IsPrivilegedProcess ? "-m" : "-Urm", "sh", "-c", mountStore, "sh"],
             "--system", "tiny-raft", "--world", "local", "--node-count", "3", "--nemesis", "none", "--rate", "300", "--time-limit", "600");
@@ -125,7 +125,7 @@ public class NetnsTests
         var (exitCode, output, error) = await run.EndAsync();
 
         Assert.That(exitCode, Is.EqualTo(ExitCode.Unknown), output + error);
-        Assert.That(output, Does.Contain("Undecided: the history cannot be written"));
+        Assert.That(output, Does.Match($@"the disk of\s+{run.Store}"));
         Assert.That(output + error, Does.Not.Contain("interrupted").And.Not.Contain("killed"));
     }
 

@@ -23,10 +23,11 @@ public class UploadTests : SweepFixture
     {
         var system = TinyRaft(
             (" and self.disk.vote in (None, ask[\"name\"])", ""),
+            ("parser.parse_args()", "parser.parse_known_args()[0]"),
             ("path, json.dumps(body))", "path, json.dumps({**body, 'shared_key': 'hunter2-field'}), {'X-Psk': 'hunter2-peer-header'})"));
         var headers = "  headers: {Authorization: hunter2-header, X-Token: '{saved.token}'}\n";
         File.WriteAllText(system, File.ReadAllText(system).Replace("write:\n", $"write:\n{headers}") + Secrets);
-        using var run = TortureRun.StartValidate(system, "--budget", "4", "--stop-at-violation");
+        using var run = TortureRun.StartValidate(system, "--budget", "4", "--stop-at-violation", "--node-arg=--token=hunter2-argument");
         var (exitCode, output, error) = await run.EndAsync(TimeSpan.FromMinutes(4));
         Assert.That(exitCode, Is.EqualTo(1), output + error);
 
@@ -55,6 +56,37 @@ public class UploadTests : SweepFixture
         using var run = TortureRun.StartValidate(Leaky(when: "self.disk.term > 4"), "--budget", "2", "--stop-at-violation");
 
         await UploadOfFailureAsync(run);
+    }
+
+    [Test]
+    public async Task The_upload_has_no_given_secret_that_a_node_prints_or_traces_and_the_run_can_be_repeated()
+    {
+        const string talk = """
+            parser.parse_known_args()[0]
+                given = [os.sys.argv[-1].split('=')[1], os.environ['JOIN'], open(os.sys.argv[2]).read().split('"')[1]]
+                print('joining with', *given, flush=True)
+                open(arguments.data + '/trace.ndjson', 'w').write(json.dumps(given) + '\n')
+            """;
+        var system = TinyRaft(("parser.parse_args()", talk));
+        const string files = "config-files: {a.toml: 'password = \"swordfish-config\"'}\n";
+        File.WriteAllText(system, File.ReadAllText(system).Replace("--name,", "--config, '{config}/a.toml', --name,") + files);
+        string[] variables = ["env", "JOIN=swordfish7Qx9Lm2"];
+        using var run = TortureRun.StartUnder(
+            variables,
+            "--system", system, "--node-count", "3", "--nemesis", "none", "--time-limit", "1", "--node-arg=--token=swordfish-argument");
+        var (exitCode, output, error) = await run.EndAsync();
+        Assert.That(exitCode, Is.EqualTo(ExitCode.Unknown), output + error); // The trace has no events.
+
+        var upload = await UploadAsync(run.Store);
+
+        Assert.That(FilesWith("swordfish", upload), Is.Empty);
+        Assert.That(output + error, Does.Not.Contain("swordfish"));
+        Assert.That(FilesWith("joining with (omitted) (omitted) (omitted)", upload), Has.Some.EndsWith("node.log"));
+        Assert.That(FilesWith("[\"(omitted)\", \"(omitted)\", \"(omitted)\"]\n", upload), Has.Some.EndsWith("trace.ndjson"));
+        using var again = TortureRun.StartUnder(
+            [.. variables, "RAFTTORTURE_SECRET_1=swordfish-again"], "--plan", Path.Combine(run.Store, "latest", "plan.yaml"));
+        await again.EndAsync();
+        Assert.That(FilesWith("swordfish-again", again.Store), Is.Not.Empty.And.All.EndsWith(".secrets"));
     }
 
     /// <summary>A node that has secrets in its command and environment, logs them, and panics with others under a condition.</summary>

@@ -27,7 +27,8 @@ public sealed class BoundedLineReaderTests
     {
         using var zeros = File.OpenRead("/dev/zero");
 
-        Assert.That(() => BoundedLineReader.ReadWhole(zeros, "zeros").ToList(), Throws.TypeOf<IOException>().With.Message.Contains("line 1"));
+        Assert.That(
+            () => BoundedLineReader.ReadWhole(zeros, "zeros").ToList(), Throws.TypeOf<IOException>().With.Message.Contains("line 1"));
     }
 
     private sealed class ByteByByte(byte[] bytes) : MemoryStream(bytes)

@@ -7,7 +7,7 @@ namespace RaftTorture.WorldKit;
 /// <summary>This machine's kernel, except that it reports another network identity, as a remote engine would.</summary>
 internal sealed class DistantKernel : IKernel
 {
-    public static readonly NetworkIdentity Network = new("another boot", "net:[1]");
+    private static readonly NetworkIdentity Network = new("another boot", "net:[1]");
 
     private readonly OwnKernel _kernel = new();
 

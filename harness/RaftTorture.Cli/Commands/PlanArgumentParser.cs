@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using RaftTorture.Cli.Help;
+using RaftTorture.Running;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
@@ -85,7 +86,7 @@ internal sealed class PlanArgumentParser
             Seed = parsed.GetResult(_seed) is not null ? parsed.GetValue(_seed)
                 : file?.Children.ContainsKey("seed") == true ? plan.Seed
                 : drawSeed(),
-            NodeArguments = [.. keepsArguments ? plan.NodeArguments : [], .. afterDashes],
+            NodeArguments = GivenSecrets.Hide([.. keepsArguments ? plan.NodeArguments : [], .. afterDashes]),
         };
     }
 

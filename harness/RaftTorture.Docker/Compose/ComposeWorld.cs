@@ -82,7 +82,7 @@ internal sealed class ComposeWorld : ContainerWorld
             {
                 var directory = Directory.CreateDirectory(Path.Combine(_options.RunDirectory, "services")).FullName;
                 await using var file = new StreamWriter(Path.Combine(directory, $"{service}.log"), append: true);
-                await using var lines = new LogLines(line => file.WriteLine(Secrets.OmitRecognised(line)));
+                await using var lines = new LogLines(line => file.WriteLine(Secrets.Known.OmitFrom(line)));
                 using var output = await Engine.Api.Containers.GetContainerLogsAsync(
                     id, new ContainerLogsParameters { ShowStdout = true, ShowStderr = true }, CancellationToken.None);
                 await output.CopyOutputToAsync(Stream.Null, lines, lines, CancellationToken.None);

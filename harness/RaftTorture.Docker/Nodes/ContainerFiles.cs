@@ -4,6 +4,7 @@ using System.Text;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 using RaftTorture.Docker.Disks;
+using RaftTorture.Linux.Disks;
 using RaftTorture.Running.Clusters;
 
 namespace RaftTorture.Docker.Nodes;
@@ -44,7 +45,7 @@ internal sealed class ContainerFiles(ContainerEngine engine, string container)
         new PaxTarEntry(TarEntryType.RegularFile, Path.GetFileName(path)) { DataStream = new MemoryStream(Encoding.UTF8.GetBytes(text)) },
         cancellation);
 
-    /// <summary>Copies a directory to this machine, unless it is missing.</summary>
+    /// <summary>Copies the regular files of a directory to this machine, unless it is missing.</summary>
     /// <exception cref="DockerApiException">The engine refuses.</exception>
     /// <exception cref="IOException">The target cannot be written.</exception>
     public async Task CopyOutAsync(string path, string target, CancellationToken cancellation)
@@ -53,10 +54,10 @@ internal sealed class ContainerFiles(ContainerEngine engine, string container)
         try
         {
             await using var tar = File.Create(Path.Combine(scratch, "archive"), bufferSize: 1 << 16, FileOptions.DeleteOnClose);
-            if (!await TryGetAsync(path, tar, cancellation))
+            if (!await TryGetAsync(path, archive => SparseFiles.WriteAsync(archive, tar.SafeFileHandle, cancellation), cancellation))
                 return;
             var files = Directory.CreateDirectory(Path.Combine(scratch, "files")).FullName;
-            await TarFile.ExtractToDirectoryAsync(tar, files, overwriteFiles: true, cancellation);
+            await SparseFiles.ExtractAsync(tar, files, cancellation);
             Directory.Move(Path.Combine(files, Path.GetFileName(path)), target);
         }
         finally
@@ -69,8 +70,9 @@ internal sealed class ContainerFiles(ContainerEngine engine, string container)
     private async Task<string> ReadAsync(string path, CancellationToken cancellation)
     {
         using var tar = new MemoryStream();
-        if (!await TryGetAsync(path, tar, cancellation))
+        if (!await TryGetAsync(path, archive => archive.CopyToAsync(tar, cancellation), cancellation))
             return "";
+        tar.Position = 0;
         await using var reader = new TarReader(tar);
         using var text = new StreamReader((await reader.GetNextEntryAsync(copyData: true, cancellation))?.DataStream ?? Stream.Null);
         return await text.ReadToEndAsync(cancellation);
@@ -80,15 +82,14 @@ internal sealed class ContainerFiles(ContainerEngine engine, string container)
     /// The archive is copied first, because the tar reader reads zero bytes for an empty file, which Docker.DotNet's stream mistakes for
     /// its end.
     /// </remarks>
-    private async Task<bool> TryGetAsync(string path, Stream tar, CancellationToken cancellation)
+    private async Task<bool> TryGetAsync(string path, Func<Stream, Task> copyAsync, CancellationToken cancellation)
     {
         try
         {
             var archive = await engine.Api.Containers.GetArchiveFromContainerAsync(
                 container, new ContainerPathStatParameters { Path = path }, statOnly: false, cancellation);
             await using var response = archive.Stream!;
-            await response.CopyToAsync(tar, cancellation);
-            tar.Position = 0;
+            await copyAsync(response);
             return true;
         }
         catch (DockerContainerNotFoundException)

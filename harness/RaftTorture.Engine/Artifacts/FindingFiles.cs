@@ -65,6 +65,8 @@ public static class FindingFiles
             .Select(line => line with { Text = line.Text.Replace($"{directory.Path}/", "") });
 
         LoggedDiskCall[] ReadCalls(string node) =>
-            DiskCallLog.PathOf(path, node) is var file && File.Exists(file) ? [.. DiskCallLog.Parse(File.ReadLines(file), startNs)] : [];
+            DiskCallLog.PathOf(path, node) is var file && File.Exists(file)
+                ? [.. DiskCallLog.Parse(BoundedLineReader.ReadCut(file), startNs)]
+                : [];
     }
 }

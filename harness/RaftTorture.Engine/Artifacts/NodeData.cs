@@ -1,3 +1,4 @@
+using RaftTorture.Linux.Disks;
 using RaftTorture.Running.Files;
 
 namespace RaftTorture.Engine.Artifacts;
@@ -24,6 +25,25 @@ internal static class NodeData
         var folders = new DirectoryInfo(path).GetDirectories();
         foreach (var folder in folders.Where(each => each is { LinkTarget: null, Name: not ("nodes" or "shared") }))
             Delete(folder.FullName, warn);
+    }
+
+    /// <summary>Frees the space that nodes have preallocated, such as 64 MiB for each log. No data change.</summary>
+    public static void FreeZeros(RunDirectory directory)
+    {
+        var nodes = Path.Combine(directory.Path, "nodes");
+        var options = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+        foreach (var file in Directory.Exists(nodes) ? new DirectoryInfo(nodes).GetFiles("*", options) : [])
+        {
+            try
+            {
+                if (file.Length > 0) // Otherwise it may be a device, or a pipe that blocks.
+                    SparseFiles.FreeZeros(file);
+            }
+            catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+            {
+                // The space stays allocated, which does no other harm.
+            }
+        }
     }
 
     private static void Delete(string run, long keptBytes, Action<string> warn)

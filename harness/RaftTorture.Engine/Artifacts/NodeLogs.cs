@@ -38,7 +38,7 @@ internal static class NodeLogs
             return null;
         var (shown, number) = (new Queue<string>(), 0);
         var after = new List<string>();
-        foreach (var line in File.ReadLines(file).Select(ColourCodes.Remove))
+        foreach (var line in BoundedLineReader.ReadCut(file).Select(ColourCodes.Remove))
         {
             if (++number >= first)
                 after.Add(line);

@@ -1,14 +1,16 @@
 using System.Text;
 using System.Text.Json;
+using RaftTorture.Engine.Verdicts;
 using RaftTorture.Reporting.Replay;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Traces;
 
 namespace RaftTorture.Engine.Artifacts;
 
-/// <summary>Reads the trace files of nodes for the replay.</summary>
+/// <summary>The trace files of nodes, as the replay reads them and as CI uploads them.</summary>
 public static class Traces
 {
     /// <summary>The size up to which traces are shown in full. It is a few minutes of a busy cluster.</summary>
@@ -54,24 +56,46 @@ public static class Traces
         return ReplayData.Of([.. seen, .. faults, .. violations], record.ClockStartNs);
     }
 
+    /// <summary>Replaces each trace that has a known secret by a copy without it. The original gets a name that CI leaves out.</summary>
+    internal static void OmitSecrets(RunDirectory directory)
+    {
+        // An empty one may be a pipe, and opening that blocks.
+        foreach (var trace in directory.Traces.Where(file => new FileInfo(file).Length > 0))
+        {
+            directory.Try(trace, () =>
+            {
+                if (CutLines(trace).All(line => Secrets.Known.OmitLearned(line) == line))
+                    return;
+                var original = NodeTraceFiles.OriginalOf(trace);
+                File.Move(trace, original, overwrite: true);
+                var lines = CutLines(original).Select((line, n) => (n == 0 ? "" : "\n") + Secrets.Known.OmitLearned(line));
+                AtomicFile.Write(trace, NodeTraceFiles.IsCutOff(original) ? lines : lines.Append("\n"));
+            });
+        }
+    }
+
+    private static IEnumerable<string> CutLines(string file) => BoundedLineReader.ReadCut(file, BoundedLineReader.MaxDataBytes);
+
     private static long MomentNs(RunRecord record) =>
         record.Verdict.Violations().FirstOrDefault()?.FirstImpossible.TimeNs ?? record.History.Select(happened => happened.TimeNs).LastOrDefault();
 
     /// <remarks>A killed node may leave an incomplete last line.</remarks>
     private static IEnumerable<TraceLine> Lines(string file)
     {
-        using var reader = File.OpenText(file);
-        for (var number = 1; reader.ReadLine() is { } line; number++)
+        using var bytes = File.OpenRead(file);
+        using var lines = BoundedLineReader.ReadWhole(bytes, file).GetEnumerator();
+        for (var number = 1; lines.MoveNext(); number++)
         {
-            if (Parse(line, out var damage) is { } parsed)
+            if (Parse(lines.Current, out var damage) is { } parsed)
                 yield return parsed;
-            else if (number == 1 || !reader.EndOfStream)
+            else if (number == 1 || lines.MoveNext())
                 throw new JsonException($"{file}, line {number}: {damage!.Message}", damage);
         }
     }
 
     /// <summary>Reads a trace without its damaged lines. A power cut can remove data that were not fsynced from the middle of it.</summary>
-    private static IEnumerable<TraceLine> WholeLines(string file) => File.ReadLines(file).Select(line => Parse(line, out _)).OfType<TraceLine>();
+    private static IEnumerable<TraceLine> WholeLines(string file) =>
+        CutLines(file).Select(line => Parse(line, out _)).OfType<TraceLine>();
 
     private static TraceLine? Parse(string line, out JsonException? damage)
     {

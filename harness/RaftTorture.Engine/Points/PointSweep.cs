@@ -110,20 +110,23 @@ public sealed class PointSweep
         var done = results.Select(result => result.Trigger).ToHashSet();
         _output.WriteLine($"{trials.Length} crash tests{(done.Count > 0 ? $", {done.Count} already done" : "")}; files in {_directory}");
         var (jobs, isStopped) = (options.Jobs, false);
+        string? fullDisk = null;
         using var journal = JsonLines.Continue<PointResult>(In(ResultsFile));
         await jobs.ForEachAsync(
             trials.Where(trial => !done.Contains(trial.Trigger))
                 .TakeWhile(_ => watch.Elapsed < options.Budget && !isStopped && !interrupt.IsCancellationRequested),
             trial => _trials.PlayAsync(trial, jobs.Limit > 1 ? options.Program : null, interrupt),
             (_, result) => Record(result));
-        return End(results, trials.Length, untested, options, interrupt.IsCancellationRequested);
+        return End(results, trials.Length, fullDisk ?? untested, options, interrupt.IsCancellationRequested || fullDisk is not null);
 
         void Record(PointResult result)
         {
-            if (interrupt.IsCancellationRequested && result.Validity != Validity.Invalid)
+            fullDisk ??= result.StoreProblem;
+            isStopped |= fullDisk is not null;
+            if ((interrupt.IsCancellationRequested || fullDisk is not null) && result.Validity != Validity.Invalid)
                 return;
             results.Add(result);
-            journal.Append(result);
+            TryWrite(() => journal.Append(result));
             isStopped |= options.StopsAtViolation && result.Validity == Validity.Invalid;
             var left = Left(results, trials.Length, options.Budget - watch.Elapsed, jobs.Limit);
             if (!isStopped)
@@ -193,8 +196,21 @@ public sealed class PointSweep
             trials.Add(new Trial("points", "recording", Validity.Unknown, "point", untested));
         }
 
-        AtomicFile.Write(In(JUnitFile), JUnitXml.Render(_plan.Name, [.. trials], []));
+        TryWrite(() => AtomicFile.Write(In(JUnitFile), JUnitXml.Render(_plan.Name, [.. trials], [])));
         return trials.Select(trial => trial.Validity).Append(isEnough ? Validity.Valid : Validity.Unknown).Max();
+    }
+
+    /// <summary>A full disk must not hide the results so far.</summary>
+    private void TryWrite(Action write)
+    {
+        try
+        {
+            write();
+        }
+        catch (IOException full) when (FullDisk.IsCause(full))
+        {
+            _output.WriteLine(full.Message);
+        }
     }
 
     private static string Words(PointResult result) => $"{VerdictWords.Symbol(result.Validity)} {(result.IsReached ? VerdictWords.Word(result.Validity) : "not reached"),-11}";

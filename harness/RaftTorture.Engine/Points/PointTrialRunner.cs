@@ -29,6 +29,10 @@ internal sealed record PointResult(string Trigger, Validity Validity, string Sen
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsInconclusive { get; init; }
 
+    /// <inheritdoc cref="TestRunResult.StoreProblem"/>
+    [JsonIgnore]
+    public string? StoreProblem { get; init; }
+
     public TestedItem ToItem() => new(Trigger, Validity, Sentence) { IsInconclusive = IsInconclusive };
 
     public Trial ToTrial() => new("points", Trigger, Validity, "point", Sentence) { Seconds = Seconds, Details = Repeat, File = Directory };
@@ -86,6 +90,7 @@ internal sealed class PointTrialRunner(TestRun template, string directory)
                 Sentence = record.Verdict.Summary.ReplaceLineEndings(" "),
                 IsReached = RunVerdict.IsFailedStart(record.Verdict) || record.Receipts.Any(IsInjectedCrash),
                 Directory = Path.GetRelativePath(directory, files.Path),
+                StoreProblem = FullDiskWatch.ProblemIn(record.Verdict),
             };
             var doubt = RuleOutcome.WhyInconclusive(record.Verdict, result: null, isCutShort: interrupt.IsCancellationRequested);
             result = result with { IsInconclusive = result.IsReached && doubt is not null };
@@ -96,6 +101,7 @@ internal sealed class PointTrialRunner(TestRun template, string directory)
         catch (Exception failure) when (failure is ClusterException or IOException or OperationCanceledException)
         {
             result = result with { Validity = Validity.Unknown, Sentence = failure.Message.ReplaceLineEndings(" "), IsInconclusive = true };
+            result = result with { StoreProblem = FullDisk.IsCause(failure) ? failure.Message : FullDisk.Find(directory) };
         }
 
         return (result with { Seconds = Stopwatch.GetElapsedTime(start).TotalSeconds }, overload);

@@ -41,7 +41,7 @@ public abstract class Sweep
     private SystemProfile _baselineProfile = new();
 
     private TestRunResult? _first;
-    private string? _whyUnmeasured, _state;
+    private string? _whyUnmeasured, _state, _storeProblem;
     private int _trials, _running, _failedMeasurements;
     private volatile SweepOrders? _orders;
 
@@ -139,7 +139,7 @@ public abstract class Sweep
 
     private ClusterAdmission Clusters => new(_machine, Profile.Cost);
 
-    private bool IsStopped => Plan.StopAtViolation && Search.HasFinding;
+    private bool IsStopped => _storeProblem is not null || (Plan.StopAtViolation && Search.HasFinding);
 
     /// <summary>Whether a plan describes a sweep, and not a single run.</summary>
     public static bool IsFor(Plan plan) => plan.Traits().IsStepped && plan is { Trial: null, Episodes: null };
@@ -171,6 +171,7 @@ public abstract class Sweep
         return Finish(Decide());
 
         string WhyStopped() => interrupt.IsCancellationRequested ? "interrupted"
+            : _storeProblem is not null ? "the store's disk is full"
             : IsStopped ? "stopped at the first finding"
             : "the time limit was reached";
 
@@ -197,6 +198,11 @@ public abstract class Sweep
             catch (OperationCanceledException) when (stop.IsCancellationRequested)
             {
                 // The trial had no directory yet.
+            }
+            catch (IOException full) when (FullDisk.IsCause(full) && _directory.IsValueCreated)
+            {
+                _storeProblem ??= full.Message;
+                await stop.CancelAsync();
             }
             catch
             {
@@ -237,6 +243,8 @@ public abstract class Sweep
         var validity = ledger.Decide(requiresPrerequisites: AreNamed);
         if (validity == Validity.Unknown && ledger.AbandonedChecks.FirstOrDefault() is { } abandoned)
             verdict = verdict with { Summary = $"{verdict.Summary}; {Ledger.Describe(abandoned)}" };
+        if (_storeProblem is not null && validity != Validity.Invalid)
+            (validity, verdict) = (Validity.Unknown, verdict with { Summary = _storeProblem });
         return verdict with { Validity = validity, Facts = [.. verdict.Facts, .. facts] };
     }
 
@@ -347,6 +355,7 @@ public abstract class Sweep
             NodeData.Delete(result.Directory.Path, Template.Warn);
         lock (_gate)
         {
+            _storeProblem ??= result.StoreProblem;
             if (result.Record.Phases.Any(phase => phase.Phase == Phase.SetUp) && !trial.IsOnBaseline)
             {
                 _first = _first is not null && Facts(_first).Any() ? _first : result;
@@ -354,6 +363,7 @@ public abstract class Sweep
             }
 
             var end = new TrialEnd(result.Record.Verdict, whyStopped(), result.Record.Phases[^1].TimeNs / 1e9) { Result = stepped?.Result };
+            end = result.StoreProblem is null ? end : end with { Result = null };
             var outcome = RuleOutcome.From(end.Verdict, end.Result, rule: null);
             _whyUnmeasured = Profile.IsMeasured ? null : RuleOutcome.WithBlocker(outcome.Why, outcome.Blocker);
             var line = $"{trial.Name} after {end.Seconds:0.0} s: {trial.Add(end)}";
@@ -367,7 +377,8 @@ public abstract class Sweep
             }
 
             var lines = line.Split('\n').Select(each => VisibleText.Of(each)); // They may quote a node.
-            File.AppendAllText(_directory.Value.Log, $"{_watch.Elapsed.TotalSeconds,10:F3} s  {string.Join('\n', lines)}\n");
+            var entry = $"{_watch.Elapsed.TotalSeconds,10:F3} s  {string.Join('\n', lines)}\n";
+            _directory.Value.Try(_directory.Value.Log, () => File.AppendAllText(_directory.Value.Log, entry));
             Changed?.Invoke(Tally, Result);
             Progress($"{_watch.Elapsed.TotalSeconds:0} s, cluster {++_trials}: {Tally.Full}");
         }
@@ -415,6 +426,8 @@ public abstract class Sweep
             verdict with { Facts = [.. verdict.Facts, .. _first is null ? [] : Facts(_first), .. digest] },
             [.. environment, new(RepeatCommand.EnvironmentName, Template.Repeat)]);
         var directory = _directory.Value;
+        if (_storeProblem is not null && verdict.Validity == Validity.Invalid)
+            Template.Warn(_storeProblem);
         directory.WriteResults(record);
         ArtifactWriter.Write(directory, record, Template.WritesReport(verdict.Validity), Template.Program is not null, Template.Warn);
         return new TestRunResult(record, directory, StartFailure: null);

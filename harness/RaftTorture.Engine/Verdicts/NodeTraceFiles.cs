@@ -29,10 +29,17 @@ public static class NodeTraceFiles
         return files.Count > 0 ? files : throw new FileNotFoundException($"{path} has no traces (*{Ending}): start the nodes with --trace");
     }
 
-    private static TraceSource Open(string path, string name)
+    /// <summary>Whether the last line of a trace lacks its line break, as after a kill.</summary>
+    internal static bool IsCutOff(string path)
     {
         using var file = File.OpenRead(path);
-        var isWhole = file.Length == 0 || (file.Seek(-1, SeekOrigin.End) >= 0 && file.ReadByte() == '\n');
-        return new TraceSource(name, TextFile.Lines(path), IsCutOff: !isWhole);
+        return file.Length > 0 && file.Seek(-1, SeekOrigin.End) >= 0 && file.ReadByte() != '\n';
     }
+
+    /// <summary>Where a trace is kept whose copy has lost secrets.</summary>
+    internal static string OriginalOf(string path) => $"{path}.secrets";
+
+    /// <summary>It reads the original, because a value that was taken for a secret may be one that the checks compare.</summary>
+    private static TraceSource Open(string path, string name) =>
+        new(name, TextFile.Lines(File.Exists(OriginalOf(path)) ? OriginalOf(path) : path), IsCutOff(path));
 }

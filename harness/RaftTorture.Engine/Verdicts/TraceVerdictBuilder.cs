@@ -46,7 +46,7 @@ public static class TraceVerdictBuilder
             var check = TraceCheck.Of(traces);
             return new Verdict(Checker, check.Validity, Sentence(check));
         }
-        catch (TraceFormatException bad)
+        catch (Exception bad) when (bad is TraceFormatException or IOException)
         {
             return new Verdict(Checker, Validity.Unknown, bad.Message);
         }

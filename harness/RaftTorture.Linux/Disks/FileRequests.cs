@@ -88,7 +88,7 @@ internal sealed record CountFiles(string Path) : KernelRequest<FileCount>
 /// <summary>The number of files and their total size in bytes.</summary>
 internal sealed record FileCount(int Files, long Bytes);
 
-/// <summary>Copies the files of a directory and its subdirectories. Symbolic links stay links.</summary>
+/// <summary>Copies the regular files below a directory, with holes for their zeros. Symbolic links stay links.</summary>
 /// <param name="Source">The directory to copy.</param>
 /// <param name="Target">The destination. Created if missing.</param>
 internal sealed record CopyFiles(string Source, string Target) : KernelRequest<EmptyReply>
@@ -104,8 +104,8 @@ internal sealed record CopyFiles(string Source, string Target) : KernelRequest<E
                 File.Delete(copy);
                 if (file.LinkTarget is { } target)
                     File.CreateSymbolicLink(copy, target);
-                else if (!TryCopySparse(file, copy))
-                    file.CopyTo(copy);
+                else if (DataFiles.IsRegular(file))
+                    SparseFiles.Copy(file, copy);
             }
 
             return Task.FromResult(EmptyReply.It);
@@ -114,27 +114,6 @@ internal sealed record CopyFiles(string Source, string Target) : KernelRequest<E
         {
             throw new KernelException($"cannot copy {Source} to {Target}: {refused.Message}", refused);
         }
-    }
-
-    /// <summary>Copies a file that ends in a large hole, and keeps the hole. Logs are often preallocated, and mostly empty.</summary>
-    /// <returns>False if the file does not end in such a hole.</returns>
-    private static bool TryCopySparse(FileInfo file, string copy)
-    {
-        const int minHoleBytes = 1 << 20;
-        if (!OperatingSystem.IsLinux() || file.Length < minHoleBytes)
-            return false;
-        using var source = SystemCalls.OpenForReading(file.FullName);
-        var end = SystemCalls.EndOfData(source);
-        if (file.Length - end < minHoleBytes)
-            return false;
-        using var target = File.OpenHandle(copy, FileMode.CreateNew, FileAccess.Write);
-        File.SetUnixFileMode(target, file.UnixFileMode & ~(UnixFileMode.SetUser | UnixFileMode.SetGroup));
-        var buffer = new byte[1 << 16];
-        for (var offset = 0L; offset < end && RandomAccess.Read(source, buffer, offset) is > 0 and var count; offset += count)
-            RandomAccess.Write(target, buffer.AsSpan(0, count), offset);
-        RandomAccess.SetLength(target, file.Length);
-        File.SetLastWriteTimeUtc(target, file.LastWriteTimeUtc);
-        return true;
     }
 }
 
@@ -146,7 +125,11 @@ internal static class DataFiles
     private static readonly EnumerationOptions All =
         new() { RecurseSubdirectories = true, AttributesToSkip = 0, IgnoreInaccessible = false };
 
-    public static IEnumerable<FileInfo> Below(string directory) => WithLinksBelow(directory).Where(file => file.LinkTarget is null);
+    public static IEnumerable<FileInfo> Below(string directory) => WithLinksBelow(directory).Where(IsRegular);
+
+    /// <summary>A device would be read like the whole disk that it stands for, and a pipe blocks.</summary>
+    public static bool IsRegular(FileInfo file) =>
+        OperatingSystem.IsLinux() ? SystemCalls.IsRegular(file.FullName) : file.LinkTarget is null;
 
     public static IEnumerable<FileInfo> WithLinksBelow(string directory, bool hasDirectories = false) =>
         new FileSystemEnumerable<FileInfo>(directory, (ref entry) => new FileInfo(entry.ToFullPath()), All)

@@ -24,6 +24,9 @@ internal static class SystemCalls
     private const int InodeAt = 32;
     private const int DeviceMajorAt = 136;
     private const int DeviceMinorAt = 140;
+    private const int RegularFile = 0x8000;
+    private const int DirectoryFile = 0x4000;
+    private const int SeekData = 3;
 
     /// <summary>Opens a directory or a device. .NET cannot open the former, and would lock the latter.</summary>
     /// <exception cref="KernelException">The path cannot be opened.</exception>
@@ -47,11 +50,12 @@ internal static class SystemCalls
     /// <summary>Opens a regular file or a directory, and keeps its access time. Null for anything else, or if it is gone.</summary>
     public static SafeFileHandle? TryOpenData(string path)
     {
-        const int modeAt = 28, typeBits = 0xf000, regular = 0x8000, directory = 0x4000, nonBlocking = 0x800, noAccessTime = 0x40000;
-        return StatusOf(path) is { } status && (BitConverter.ToUInt16(status, modeAt) & typeBits) is regular or directory
-            ? TryOpen(path, ReadOnly | nonBlocking | noAccessTime)
-            : null;
+        const int nonBlocking = 0x800, noAccessTime = 0x40000;
+        return TypeOf(path) is RegularFile or DirectoryFile ? TryOpen(path, ReadOnly | nonBlocking | noAccessTime) : null;
     }
+
+    /// <summary>False for a device, a pipe or a socket, which .NET takes for files.</summary>
+    public static bool IsRegular(string path) => TypeOf(path) == RegularFile;
 
     /// <summary>Lets the kernel write pages of a file to its disk, without a commit of the journal (sync_file_range(2)).</summary>
     /// <param name="bytes">The length of the range; 0 for everything up to the end.</param>
@@ -107,11 +111,27 @@ internal static class SystemCalls
     /// <returns>The length of the file if its file system cannot tell.</returns>
     public static long EndOfData(SafeFileHandle file)
     {
-        const int nextData = 3, nextHole = 4;
+        const int nextHole = 4;
         var end = 0L;
-        while (Seek(file, end, nextData) is >= 0 and var start && Seek(file, start, nextHole) is >= 0 and var hole)
+        while (Seek(file, end, SeekData) is >= 0 and var start && Seek(file, start, nextHole) is >= 0 and var hole)
             end = hole;
         return Marshal.GetLastPInvokeError() == NoSuchDevice ? end : RandomAccess.GetLength(file);
+    }
+
+    /// <summary>Where the next data of a file begin, from an offset on; null if only a hole follows.</summary>
+    /// <returns>The offset itself if the file system cannot tell.</returns>
+    public static long? NextData(SafeFileHandle file, long offset)
+    {
+        if (Seek(file, offset, SeekData) is >= 0 and var start)
+            return start;
+        return Marshal.GetLastPInvokeError() == NoSuchDevice ? null : offset;
+    }
+
+    /// <summary>Frees the blocks of a range, which then reads as zeros. Does nothing if the file system has no holes.</summary>
+    public static void PunchHole(SafeFileHandle file, long offset, long bytes)
+    {
+        const int punchAndKeepSize = 3;
+        _ = FileAllocate(file, punchAndKeepSize, offset, bytes);
     }
 
     /// <summary>Takes an exclusive lock until the handle is closed (flock(2)).</summary>
@@ -164,6 +184,12 @@ internal static class SystemCalls
     public static KernelException Failure(string verb) => Failure(verb, Marshal.GetLastPInvokeError());
 
     public static KernelException Failure(string verb, int error) => new($"cannot {verb}: {Marshal.GetPInvokeErrorMessage(error)}");
+
+    private static int? TypeOf(string path)
+    {
+        const int modeAt = 28, typeBits = 0xf000;
+        return StatusOf(path) is { } status ? BitConverter.ToUInt16(status, modeAt) & typeBits : null;
+    }
 
     private static byte[]? StatusOf(string path)
     {

@@ -72,7 +72,7 @@ internal sealed record InspectHost(string Address, ImmutableArray<string> Peers,
 /// <param name="Misrouted">Peers that the machine reaches from another of its addresses, or not at all.</param>
 internal sealed record HostState(ImmutableArray<int> TakenPorts, ImmutableArray<string> Misrouted);
 
-/// <summary>Writes the files below a directory into a gzipped tar archive. Links are left out.</summary>
+/// <summary>Writes the regular files below a directory into a gzipped tar archive.</summary>
 internal sealed record PackFiles(string Directory, string Archive) : KernelRequest<EmptyReply>
 {
     protected override async Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)

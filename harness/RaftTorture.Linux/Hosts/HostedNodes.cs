@@ -6,6 +6,7 @@ using System.Threading.Channels;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Linux.Programs;
+using RaftTorture.Running.Files;
 
 namespace RaftTorture.Linux.Hosts;
 
@@ -126,7 +127,8 @@ internal sealed class HostedNodes : IAsyncDisposable
 
     private static async Task CopyAsync(StreamReader from, ChannelWriter<string> to)
     {
-        while (await from.ReadLineAsync() is { } line)
+        var reader = new BoundedLineReader(from.BaseStream, BoundedLineReader.MaxLogBytes);
+        while (await reader.ReadLineAsync() is { } line)
             await to.WriteAsync(line);
     }
 }

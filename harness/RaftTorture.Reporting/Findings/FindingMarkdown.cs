@@ -65,7 +65,7 @@ internal sealed class FindingMarkdown
     }
 
     /// <summary>Omits secrets too, because the files of earlier versions have them, and so may the user's own arguments.</summary>
-    private static string Clean(string text, int maxChars) => VisibleText.Of(Secrets.OmitRecognised(ColourCodes.Remove(text)), maxChars);
+    private static string Clean(string text, int maxChars) => VisibleText.Of(Secrets.Known.OmitFrom(ColourCodes.Remove(text)), maxChars);
 
     private string Safe(string text) => MarkdownText.Of(Clean(text, _limit.Chars));
 

@@ -12,7 +12,7 @@ internal static class NodeCommand
     public static KeyValuePair<string, string> ToEntry(string node, IReadOnlyList<string> words, string runDirectory)
     {
         var prefix = Path.GetFullPath(runDirectory).TrimEnd('/') + "/";
-        var shown = Secrets.OmitFromCommand(words).Select(word => RepeatCommand.Quoted(word.Replace(prefix, "")));
+        var shown = Secrets.Known.Show(words).Select(word => RepeatCommand.Quoted(word.Replace(prefix, "")));
         return new(RunRecord.CommandOf + node, string.Join(' ', shown));
     }
 }

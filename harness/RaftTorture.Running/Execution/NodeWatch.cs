@@ -7,6 +7,7 @@ using RaftTorture.Running.Files;
 using RaftTorture.Running.Recording;
 using RaftTorture.Scenarios.Faults.Triggers;
 using RaftTorture.Scenarios.Generators;
+using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 
@@ -76,14 +77,14 @@ internal sealed class NodeWatch
         if (_checkLine is not null && _finding is null)
         {
             var number = _lineCounts.AddOrUpdate(node, 1, (_, count) => count + 1);
-            var logged = new LogLine(node, number, _journal.Clock.NowNs, _cluster.Secrets.OmitFrom(line), _cluster.MayFail(node));
+            var logged = new LogLine(node, number, _journal.Clock.NowNs, Secrets.Known.OmitFrom(line), _cluster.MayFail(node));
             if (_checkLine(logged with { Original = line }) is { } failure)
                 _finding = failure;
         }
 
         foreach (var pattern in _patterns.Where(pattern => pattern.IsMatch(line)))
         {
-            var seen = new LogLineObserved(node, LogPatterns.Shorten(_cluster.Secrets.OmitFrom(line)), _journal.Clock.NowNs);
+            var seen = new LogLineObserved(node, LogPatterns.Shorten(Secrets.Known.OmitFrom(line)), _journal.Clock.NowNs);
             ImmutableInterlocked.Update(ref _lines, lines => lines.SetItem(pattern.ToString(), seen));
         }
     }

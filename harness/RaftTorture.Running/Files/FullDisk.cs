@@ -1,6 +1,6 @@
 namespace RaftTorture.Running.Files;
 
-/// <summary>Detects that the disk of the store is full. Nodes keep their data there too, so they then fail through no fault of theirs.</summary>
+/// <summary>Detects that the store's disk is full. Nodes keep their data there too, so they then fail through no fault of theirs.</summary>
 public static class FullDisk
 {
     /// <summary>With less, a node may run out of space between two looks at the disk.</summary>
@@ -23,7 +23,8 @@ public static class FullDisk
     /// <summary>Creates an exception for which <see cref="IsCause"/> is true.</summary>
     internal static IOException Failure(string problem) => new(problem, NoSpace);
 
-    internal static string Describe(string folder) => $"the disk of {Path.GetFullPath(folder)} is full: free space, or choose another --store";
+    internal static string Describe(string folder) =>
+        $"the disk of {Path.GetFullPath(folder)} is full: free space, or choose another --store";
 
     /// <returns>Null if the file system does not report its size.</returns>
     internal static long? FreeBytes(string folder)

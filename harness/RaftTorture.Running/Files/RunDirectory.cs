@@ -23,6 +23,10 @@ public sealed partial class RunDirectory
     /// <summary>The name of a trace file in a node's data directory.</summary>
     public const string TraceName = "trace.ndjson";
 
+    /// <summary>A link that a node has made may lead out of the run directory.</summary>
+    private static readonly EnumerationOptions WithoutLinks =
+        new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+
     private static readonly Lock NextGate = new();
     private static long LastMs;
 
@@ -63,7 +67,7 @@ public sealed partial class RunDirectory
 
     /// <summary>The trace files, one per node; empty unless the nodes were started with tracing.</summary>
     public IReadOnlyList<string> Traces => Directory.Exists(In("nodes"))
-        ? [.. Directory.EnumerateFiles(In("nodes"), TraceName, SearchOption.AllDirectories).Order(StringComparer.Ordinal)]
+        ? [.. Directory.EnumerateFiles(In("nodes"), TraceName, WithoutLinks).Order(StringComparer.Ordinal)]
         : [];
 
     /// <summary>The files and folders that a run creates without asking whose they are, except for its plan.</summary>
@@ -173,6 +177,9 @@ public sealed partial class RunDirectory
     /// <summary>Files that could not be written, each with the reason, such as a full disk.</summary>
     public IReadOnlyList<string> Unwritten => [.. _unwritten];
 
+    /// <summary>Whether a file could not be written because the disk was full.</summary>
+    internal bool HasRunOutOfSpace { get; private set; }
+
     /// <summary>Writes a result file. A failure is only noted in <see cref="Unwritten"/>, because it must not hide the verdict.</summary>
     /// <param name="file">The full path.</param>
     /// <param name="text">The content in pieces.</param>
@@ -189,9 +196,15 @@ public sealed partial class RunDirectory
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
-            _unwritten.Enqueue($"{file} could not be written: {refused.Message.Split(" : '")[0]}"); // Without the path, which .NET appends.
+            NoteUnwritten(file, refused);
             return false;
         }
+    }
+
+    internal void NoteUnwritten(string file, Exception refused)
+    {
+        HasRunOutOfSpace |= FullDisk.IsCause(refused);
+        _unwritten.Enqueue($"{file} could not be written: {refused.Message.Split(" : '")[0]}"); // Without the path, which .NET appends.
     }
 
     /// <summary>Writes or replaces the results.</summary>
@@ -254,34 +267,6 @@ public sealed partial class RunDirectory
         TryWrite(Moves, moves.Select(move => $"{JsonSerializer.Serialize(move, RunJson.Line)}\n"));
 
     internal void WritePlan(Plan plan) => File.WriteAllText(Plan, PlanYaml.Write(plan));
-
-    /// <summary>
-    /// Frees the disk space that nodes preallocate beyond the end of their log files, such as 16 MiB each. Truncating a file to its own
-    /// length does that, and changes no data.
-    /// </summary>
-    internal void FreeReservedSpace()
-    {
-        var options = new EnumerationOptions
-        {
-            RecurseSubdirectories = true,
-            AttributesToSkip = FileAttributes.ReparsePoint,
-            IgnoreInaccessible = true,
-        };
-        foreach (var file in Directory.Exists(In("nodes")) ? Directory.EnumerateFiles(In("nodes"), "*", options) : [])
-        {
-            try
-            {
-                if (new FileInfo(file).Length == 0)
-                    continue; // It may be a pipe, and opening it may block for ever.
-                using var reserved = new FileStream(file, FileMode.Open, FileAccess.Write);
-                reserved.SetLength(reserved.Length);
-            }
-            catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-            {
-                // The space stays allocated, which does no other harm.
-            }
-        }
-    }
 
     private ResultsFile LoadResults(Action<string>? notice)
     {

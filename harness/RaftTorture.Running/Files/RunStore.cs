@@ -41,7 +41,8 @@ public static class RunStore
     private static string? SeedOf(string plan)
     {
         const string seed = "seed: ";
-        return File.Exists(plan) ? File.ReadLines(plan).FirstOrDefault(line => line.StartsWith(seed, StringComparison.Ordinal))?[seed.Length..] : null;
+        var lines = File.Exists(plan) ? BoundedLineReader.ReadCut(plan) : [];
+        return lines.FirstOrDefault(line => line.StartsWith(seed, StringComparison.Ordinal))?[seed.Length..];
     }
 
     /// <summary>Reads the first <c>validity</c> and <c>summary</c> of the file, which belong to the verdict of the whole run.</summary>

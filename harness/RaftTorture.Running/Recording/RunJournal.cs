@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Clusters;
@@ -20,7 +21,7 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
     private readonly JsonLineWriter<LeaderClaims> _claims = new(directory.Claims);
     private readonly JsonLineWriter<StatusSpan> _statuses = new(directory.Statuses);
     private readonly Lazy<JsonLineWriter<AbsentAnswer>> _absent = new(() => new(directory.AbsentAnswers));
-    private readonly StreamWriter _log = new(directory.Log) { AutoFlush = true };
+    private readonly FileStream _log = new(directory.Log, FileMode.Create, FileAccess.Write, FileShare.Read, bufferSize: 0);
     private readonly HashSet<string> _notices = [];
 
     public RunDirectory Directory => directory;
@@ -56,7 +57,7 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
     public void Applied(Receipt receipt)
     {
         Receipts.Add(receipt);
-        _faults.Append(receipt);
+        Write(directory.Faults, () => _faults.Append(receipt));
         Log($"{receipt.F} {receipt.Description}: {(receipt.Confirmed ? "confirmed" : "NOT CONFIRMED")}, {receipt.Evidence}");
         observer.FaultApplied(receipt);
     }
@@ -81,7 +82,7 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
     public void Leads(LeaderSeen leader)
     {
         Leaders.Add(leader);
-        _leaders.Append(leader);
+        Write(directory.Leaders, () => _leaders.Append(leader));
         Log(leader.Sentence);
         observer.LeaderChanged(leader);
     }
@@ -89,17 +90,16 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
     public void Claimed(LeaderClaims claims)
     {
         Claims.Add(claims);
-        _claims.Append(claims);
+        Write(directory.Claims, () => _claims.Append(claims));
     }
 
-    public void Reported(StatusSpan span) => _statuses.Append(span);
+    public void Reported(StatusSpan span) => Write(directory.Statuses, () => _statuses.Append(span));
 
     public void ReadAsAbsent(HistoryEvent completion, RawAnswer answer)
     {
-        var text = LogPatterns.Shorten(Secrets.OmitRecognised($"{answer.Status} {answer.Body}".Trim()));
+        var text = LogPatterns.Shorten(Secrets.Known.OmitFrom($"{answer.Status} {answer.Body}".Trim()));
         var absent = new AbsentAnswer(completion.Index, text, answer.RuleLine ?? 0) { Status = answer.Status };
-        lock (_gate)
-            directory.Try(directory.AbsentAnswers, () => _absent.Value.Append(absent));
+        Write(directory.AbsentAnswers, () => _absent.Value.Append(absent));
     }
 
     public void Completed(HistoryEvent invocation, HistoryEvent completion) =>
@@ -121,11 +121,8 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
     /// <summary>
     /// Writes a line to the log only. It may be called from several threads; phases, faults and leaders each come from one loop.
     /// </summary>
-    public void Log(string line)
-    {
-        lock (_gate)
-            _log.WriteLine($"{Clock.NowNs / 1e9,10:F3} s  {line}");
-    }
+    public void Log(string line) =>
+        Write(directory.Log, () => _log.Write(Encoding.UTF8.GetBytes($"{Clock.NowNs / 1e9,10:F3} s  {line}\n")));
 
     public void Dispose()
     {
@@ -136,5 +133,22 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
         if (_absent.IsValueCreated)
             _absent.Value.Dispose();
         _log.Dispose();
+    }
+
+    /// <summary>A full disk must not keep the run from healing its faults. Nothing is appended after a line that is cut off.</summary>
+    private void Write(string file, Action write)
+    {
+        try
+        {
+            lock (_gate)
+            {
+                if (!directory.HasRunOutOfSpace)
+                    write();
+            }
+        }
+        catch (IOException full) when (FullDisk.IsCause(full))
+        {
+            directory.NoteUnwritten(file, full);
+        }
     }
 }

@@ -35,7 +35,7 @@ internal static partial class Credentials
     {
         if (Base64().Matches(text).FirstOrDefault(run => Assignment().IsMatch(Decode(run.Value))) is { } encoded)
             text = text[..encoded.Index] + Omitted;
-        return Secrets.OmitRecognised(
+        return Secrets.Known.OmitFrom(
             Assignment().Match(text) is { Success: true } name ? text[..(name.Index + name.Length)] + Omitted : text);
 
         static string Decode(string base64) => Encoding.Latin1.GetString(Convert.FromBase64String(base64));

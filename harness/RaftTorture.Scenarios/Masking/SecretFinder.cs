@@ -41,7 +41,7 @@ internal static partial class SecretFinder
         var (name, separator) = (match.Groups["name"].Value, match.Groups["separator"].Value);
         if (!Hint().IsMatch(name))
             return null;
-        var isSetting = name.StartsWith('-') || (separator == "=" && (isCommand || IsVariableOrParameter(name, text, match.Index)));
+        var isSetting = name.StartsWith('-') || (isCommand ? separator.Trim() is "=" or ":" : IsVariableOrParameter(match, text));
         if (!(isSetting ? IsSecretSetting(name) : IsSecretName(name)))
             return null;
         var hasSpace = separator.Trim() is "" || separator.Contains(',');
@@ -62,8 +62,12 @@ internal static partial class SecretFinder
         return isOrdinary ? null : value.Groups["word"].Index..(value.Groups["word"].Index + word.Length);
     }
 
-    private static bool IsVariableOrParameter(string name, string text, int index) =>
-        (name.Contains('_') && !name.Any(char.IsAsciiLetterLower)) || (index > 0 && text[index - 1] is '?' or '&');
+    private static bool IsVariableOrParameter(Match match, string text)
+    {
+        var name = match.Groups["name"].Value;
+        var isVariable = name.Contains('_') && !name.Any(char.IsAsciiLetterLower);
+        return match.Groups["separator"].Value == "=" && (isVariable || text.AsSpan(0, match.Index) is [.., '?' or '&']);
+    }
 
     /// <summary>Before a colon, a name such as <c>token.store</c> is usually that of a logger, and a sentence follows.</summary>
     private static bool IsLastWordSecret(string name) =>

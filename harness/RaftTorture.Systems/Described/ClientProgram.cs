@@ -5,6 +5,8 @@ using System.Diagnostics;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Systems.Described;
@@ -23,6 +25,7 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
     private static readonly TimeSpan StderrTimeout = TimeSpan.FromSeconds(1);
 
     private Process? _program;
+    private BoundedLineReader _answers = new(Stream.Null, 0);
     private Task<string> _stderr = Task.FromResult("");
 
     /// <summary>The longest time that the program may need for its first answer.</summary>
@@ -45,7 +48,7 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
 
     public string? AnsweredBy { get; private set; }
 
-    public string Command => string.Join(' ', errors.Secrets.Show(command));
+    public string Command => string.Join(' ', Secrets.Known.Show(command));
 
     public bool HasAnswered { get; private set; }
 
@@ -75,14 +78,14 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
         var request = ReadsLocally && operation.F == Functions.Read ? $"{ClientProgramProtocol.LocalRead} {operation.Key}"
             : syntax is null ? ClientProgramProtocol.Request(operation)
             : ClientProgramProtocol.Request(operation, syntax);
-        errors.Secrets.NoteSent(operation);
+        errors.Responses.NoteSent(operation);
         var (answer, why, isSent) = await AskAsync(request, deadline);
         var completion = answer is not null ? ClientProgramProtocol.Completion(operation, answer, syntax)
             : !isSent ? new Completion.Fail(why)
             : why == NoAnswerInTime ? OperationSyntax.Unclear(operation, why)
             : OperationSyntax.ClientFailed(operation, why);
         Space?.Record(operation, completion);
-        return errors.Secrets.OmitFrom(operation, completion);
+        return errors.Responses.OmitFrom(operation, completion);
     }
 
     /// <summary>Sends a line and waits for the answer. A leading <c>@node</c> goes to <see cref="AnsweredBy"/>.</summary>
@@ -96,12 +99,18 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
         {
             await program.StandardInput.WriteLineAsync(line.AsMemory(), deadline);
             await program.StandardInput.FlushAsync(deadline);
-            if (await program.StandardOutput.ReadLineAsync(deadline) is not { } answer)
+            if (await _answers.ReadLineAsync(deadline) is not { } answer)
                 return (null, $"the client program ended without an answer{LastLine(await EndAsync())}", true);
+            if (_answers.IsCut)
+            {
+                await EndAsync();
+                return (null, $"the client program answered with a line of more than {BoundedLineReader.MaxDataBytes >> 20} MiB", true);
+            }
+
             HasAnswered = true;
             if (answer.TrimStart().Split(' ', 2) is [['@', .. var source], var rest])
                 (AnsweredBy, answer) = (RedirectResolver.NodeOf(source, Nodes)?.Node, rest);
-            return (ClientProgramProtocol.IsError(answer) ? errors.Secrets.OmitFrom(answer) : answer, "", true);
+            return (ClientProgramProtocol.IsError(answer) ? Secrets.Known.OmitFrom(answer) : answer, "", true);
         }
         catch (Exception silent) when (silent is IOException or OperationCanceledException)
         {
@@ -120,7 +129,7 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
             return "";
         program.KillTree();
         // A process that it left behind may keep the stream open.
-        var stderr = await Task.WhenAny(_stderr, Task.Delay(StderrTimeout)) == _stderr ? errors.Secrets.OmitFrom(await _stderr) : "";
+        var stderr = await Task.WhenAny(_stderr, Task.Delay(StderrTimeout)) == _stderr ? Secrets.Known.OmitFrom(await _stderr) : "";
         program.Dispose();
         errors.PrintOnce(stderr);
         return stderr;
@@ -147,8 +156,9 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
     private Process Start()
     {
         var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
-        errors.Secrets.Learn(command);
+        Secrets.Known.Learn(command);
         var program = Process.Start(start)!;
+        _answers = new BoundedLineReader(program.StandardOutput.BaseStream, BoundedLineReader.MaxDataBytes);
         _stderr = ClientErrorOutput.ReadAsync(program.StandardError);
         return program;
     }
@@ -260,14 +270,15 @@ internal sealed class ClientErrorOutput
 
     private readonly ConcurrentDictionary<string, bool> _printed = new();
 
-    /// <summary>What is omitted from that output, and from the programs' answers.</summary>
-    public ResponseSecrets Secrets { get; init; } = new();
+    /// <summary>Omits secrets from the programs' answers.</summary>
+    public ResponseSecrets Responses { get; init; } = new();
 
     /// <returns>The last lines, when the program has ended.</returns>
     public static async Task<string> ReadAsync(StreamReader from)
     {
         var lines = new Queue<string>();
-        while (await from.ReadLineAsync() is { } line)
+        var reader = new BoundedLineReader(from.BaseStream, BoundedLineReader.MaxLogBytes);
+        while (await reader.ReadLineAsync() is { } line)
         {
             lines.Enqueue(line);
             if (lines.Count > MaxLines)

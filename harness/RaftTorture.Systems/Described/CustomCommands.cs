@@ -55,7 +55,7 @@ internal sealed record FaultCommands(
         }
 
         Task<CommandResult> RunAsync(ImmutableArray<Argument> command, FaultedNode node, CancellationToken cancellationToken) =>
-            target.Run.TryRunAsync(
+            RunWords.TryRunAsync(
                 [.. NodeWords.Fill(command, target, node.Endpoint, node.All, ("pid", $"{node.ProcessId}"))], Timeout, cancellationToken);
     }
 }
@@ -84,9 +84,8 @@ internal sealed class ProgramChecker(string name, ImmutableArray<string> command
     /// </remarks>
     public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits)
     {
-        var run = new RunWords();
-        var result = run.TryRunAsync(command, timeout, CancellationToken.None).GetAwaiter().GetResult();
-        var line = run.Secrets.OmitFrom(result.Output.TrimEnd().Split('\n')[^1].Trim());
+        var result = RunWords.TryRunAsync(command, timeout, CancellationToken.None).GetAwaiter().GetResult();
+        var line = Secrets.Known.OmitFrom(result.Output.TrimEnd().Split('\n')[^1].Trim());
         line = line.Length > MaxSummaryLength ? $"{line[..MaxSummaryLength]}..." : line;
         var words = line.Split([' ', ':'], 2, StringSplitOptions.TrimEntries);
         var summary = words is [_, { Length: > 0 } sentence] ? sentence : $"the checker {name} says {words[0]}";
@@ -99,6 +98,6 @@ internal sealed class ProgramChecker(string name, ImmutableArray<string> command
             _ => new Verdict(
                 name, Validity.Unknown, $"the checker {name} ended with the line '{line}', not with valid, invalid or unknown"),
         };
-        return verdict with { Facts = [new("program", string.Join(' ', Secrets.OmitFromCommand(command[..^1])))] };
+        return verdict with { Facts = [new("program", string.Join(' ', Secrets.Known.Show(command[..^1])))] };
     }
 }

@@ -35,7 +35,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         ImmutableSortedDictionary<string, string>.Empty.Add("RUST_BACKTRACE", "1").Add("RUST_LIB_BACKTRACE", "0");
 
     private readonly ConcurrentDictionary<(string Node, IPAddress Address), RoleQuery> _roles = new();
-    private readonly ClientErrorOutput _clientErrorOutput = new() { Secrets = target.Run.Secrets };
+    private readonly ClientErrorOutput _clientErrorOutput = new() { Responses = target.Run.Responses };
     private readonly DescriptionMonitor _monitor = new();
     private readonly SpaceShortage _space = new();
     private readonly MemberListReader _memberLists = new();
@@ -213,7 +213,12 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         if (shared is not null)
             Directory.CreateDirectory(target.ConfigFiles.IsEmpty ? shared : words["config"]);
         foreach (var (name, content) in shared is null ? [] : target.ConfigFiles.AsEnumerable())
-            File.WriteAllText(Path.Combine(words["config"], name), content.Fill(words));
+        {
+            var text = content.Fill(words);
+            Secrets.Known.LearnFile(name, text);
+            File.WriteAllText(Path.Combine(words["config"], name), text);
+        }
+
         return new NodeLaunch(
             [
                 .. command.Take(1)
@@ -288,8 +293,6 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     }
 
     public void Starting(string node) => _loggedLeader?.Starting(node);
-
-    public Secrets Secrets => target.Run.Secrets;
 
     public void Logged(string node, string line) => _loggedLeader?.Logged(node, line, _monitor);
 
@@ -419,7 +422,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         Workload = context.Plan.Workload,
         SharedDirectory = context.RunDirectory is { } run ? Path.Combine(run, "shared") : null,
         Saved = context.Saved,
-        Secrets = context.Secrets,
+        Responses = context.Responses,
         Requests = context.Requests,
         Replacements = context.Replacements,
     };
@@ -548,7 +551,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         ImmutableArray<string> command = [.. NodeWords.Fill(step, target, node, all)];
         var start = Stopwatch.GetTimestamp();
         CommandResult result;
-        while ((result = await target.Run.TryRunAsync(command, ReadyPatience, cancellation)).WhyFailed is { } why)
+        while ((result = await RunWords.TryRunAsync(command, ReadyPatience, cancellation)).WhyFailed is { } why)
         {
             if (Stopwatch.GetElapsedTime(start) > ReadyPatience)
                 throw new ClusterException($"{what} did not succeed within {ReadyPatience.TotalSeconds} s: {why}");
@@ -558,7 +561,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         foreach (var (name, location) in target.Saved)
         {
             if (location.From(result.Output) is { Length: > 0 } value && target.Run.Saved.TryAdd(name, value))
-                target.Run.Secrets.Learn(name, value);
+                Secrets.Known.Learn(name, value);
         }
     }
 

@@ -32,11 +32,11 @@ internal sealed class HttpFormClient(TargetFile target, NodeEndpoint home, IRead
             return new Completion.Fail(Completion.Unsupported);
         var form = target.Operations.GetValueOrDefault(operation.IsDelete ? OptionalOperations.Delete : operation.F)
             ?? throw new ArgumentException($"{target.Name} has no operation {operation}");
-        target.Run.Secrets.NoteSent(operation);
+        target.Run.Responses.NoteSent(operation);
         var completion = operation is { F: Functions.Cas, Value: Value.Items { Content: [var expected, _] } } && form.Uses("revision")
             ? await CasByRevisionAsync(form, operation, expected, deadline)
             : await SendAsync(form, operation, deadline);
-        return target.Run.Secrets.OmitFrom(operation, completion);
+        return target.Run.Responses.OmitFrom(operation, completion);
     }
 
     public ValueTask DisposeAsync()

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running;
+using RaftTorture.Scenarios.Masking;
 
 namespace RaftTorture.Systems.Described;
 
@@ -130,14 +131,15 @@ internal sealed record RunWords
     /// <summary>The last <c>{request}</c> number of each process. One counter covers the process's clients for all nodes.</summary>
     public ConcurrentDictionary<ProcessId, long> Requests { get; init; } = new();
 
-    /// <inheritdoc cref="SystemContext.Secrets"/>
-    public ResponseSecrets Secrets { get; init; } = new();
+    /// <inheritdoc cref="SystemContext.Responses"/>
+    public ResponseSecrets Responses { get; init; } = new();
 
     /// <summary>Runs a command of the target file. If it fails, the reason has no secrets.</summary>
-    public async Task<CommandResult> TryRunAsync(IReadOnlyList<string> command, TimeSpan timeout, CancellationToken cancellationToken)
+    public static async Task<CommandResult> TryRunAsync(
+        IReadOnlyList<string> command, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        Secrets.Learn(command);
+        Secrets.Known.Learn(command);
         var result = await ExternalProgram.TryRunAsync(command, timeout, cancellationToken).ConfigureAwait(false);
-        return result.WhyFailed is { } why ? result with { WhyFailed = Secrets.OmitFrom(why) } : result;
+        return result.WhyFailed is { } why ? result with { WhyFailed = Secrets.Known.OmitFrom(why) } : result;
     }
 }

@@ -160,7 +160,7 @@ internal sealed class CommandAdminApi(TargetFile target, NodeEndpoint endpoint, 
         string[] command = [.. NodeWords.FillFor(member, arguments, target, endpoint, all)];
         var why = target.OperatorCalls.TryGetValue(name, out var call) ? await WhyCallFailedAsync(call, member, cancellation)
             : target.ClientCommands.Contains(name) ? await WhyRefusedAsync(command[0], cancellation)
-            : (await target.Run.TryRunAsync(command, Timeout, cancellation)).WhyFailed;
+            : (await RunWords.TryRunAsync(command, Timeout, cancellation)).WhyFailed;
         if (why is null && name == OperatorCommands.Snapshot)
             Monitor?.RecordSnapshotCommand();
         return why is null ? new AdminReply.Ok() : new AdminReply.Unknown($"'{name}' of 'operator': {why}");

@@ -4,8 +4,8 @@ using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Systems.Described;
 
-/// <summary>Also omits the secrets of a run from the results of operations, before the history records them.</summary>
-internal sealed class ResponseSecrets : Secrets
+/// <summary>Omits secrets from the results of operations, before the history records them.</summary>
+internal sealed class ResponseSecrets
 {
     private volatile bool _hasWrittenSecret;
 
@@ -22,17 +22,18 @@ internal sealed class ResponseSecrets : Secrets
         return completion switch
         {
             Completion.Ok ok when operation.F is Functions.Read or Functions.Txn => new Completion.Ok(Read(ok.Value)),
-            Completion.Fail fail => new Completion.Fail(OmitFrom(fail.Error), fail.Observed is null ? null : Read(fail.Observed)),
-            Completion.Unknown unknown => unknown with { Error = OmitFrom(unknown.Error) },
+            Completion.Fail fail => new Completion.Fail(
+                Secrets.Known.OmitFrom(fail.Error), fail.Observed is null ? null : Read(fail.Observed)),
+            Completion.Unknown unknown => unknown with { Error = Secrets.Known.OmitFrom(unknown.Error) },
             _ => completion,
         };
 
         Value Read(Value value) => _hasWrittenSecret ? value : OmitFrom(value);
     }
 
-    private Value OmitFrom(Value value) => value switch
+    private static Value OmitFrom(Value value) => value switch
     {
-        Value.Text text => new Value.Text(OmitFrom(text.Content)),
+        Value.Text text => new Value.Text(Secrets.Known.OmitFrom(text.Content)),
         Value.Items items => new Value.Items([.. items.Content.Select(OmitFrom)]),
         _ => value,
     };

@@ -132,7 +132,7 @@ internal abstract record HttpOutcome
         {
             var body = UndecodedCoding is null ? Body : $"with a body in the encoding '{UndecodedCoding}', which could not be decoded";
             var start = body[..Math.Min(body.Length, 10 * MaxQuoted)]; // A secret that the quotation cuts must still be recognised.
-            var line = Secrets.OmitRecognised($"{GrpcStatus.Format(Status)} {start}".ReplaceLineEndings(" ").Trim());
+            var line = Secrets.Known.OmitFrom($"{GrpcStatus.Format(Status)} {start}".ReplaceLineEndings(" ").Trim());
             return line.Length <= MaxQuoted ? line : line[..MaxQuoted] + "...";
         }
 

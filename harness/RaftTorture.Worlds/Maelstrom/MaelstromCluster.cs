@@ -76,7 +76,7 @@ public sealed class MaelstromCluster : ICluster
     {
         if (plan.System == Plan.ReferenceSystem)
             throw new PlanException("the maelstrom world runs programs that speak Maelstrom's protocol: name one with --bin");
-        var command = string.Join(' ', Secrets.OmitFromCommand([MaelstromProgram.Locate(plan.System), .. plan.NodeArguments]));
+        var command = string.Join(' ', Secrets.Known.Show([MaelstromProgram.Locate(plan.System), .. plan.NodeArguments]));
         return new PreparedWorld(command, WhyNot, (runDirectory, runId) =>
             new MaelstromCluster(MaelstromOptions.Of(plan, runDirectory, runId) with { Say = Console.Error.WriteLine }));
     }

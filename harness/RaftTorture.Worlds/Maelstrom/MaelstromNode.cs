@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
@@ -228,7 +229,7 @@ internal sealed class MaelstromNode : INode, IDisposable
         if (Message.Parse(line) is not { } message || !_network.Knows(message.Src) || (message.Type == "init" && message.Src != Id))
         {
             _mistakes.Add(Id, Mistake.NoMessage, $"printed a line that is not a message from {Id}: {ProtocolMistakes.Quoted(line)}");
-            _log.Write($"-- not a message from {Id}: {line}");
+            _log.Write($"-- not a message from {Id}: {line[..Math.Min(line.Length, BoundedLineReader.MaxLogBytes)]}");
         }
         else if (!_network.Knows(message.Dest))
         {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using RaftTorture.Running.Files;
 
 namespace RaftTorture.Worlds.Maelstrom;
 
@@ -47,7 +48,8 @@ internal sealed class OutputLines(TextReader output)
         {
             if (!rest.IsEmpty)
                 _readAt = Stopwatch.GetTimestamp();
-            _line.Append(length < 0 ? rest : rest[..length]);
+            if (_line.Length < BoundedLineReader.MaxDataBytes) // A cut line is no message, and is reported as that.
+                _line.Append(length < 0 ? rest : rest[..length]);
             _next = length < 0 ? _end : _next + length + 1;
             if (length < 0)
                 return null;

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Nodes;
@@ -77,9 +78,6 @@ internal sealed partial class NodeLog : IDisposable
 
     /// <summary>The machine's monotonic clock.</summary>
     public static long ClockNs => (long)(Stopwatch.GetTimestamp() * (1e9 / Stopwatch.Frequency));
-
-    /// <summary>What is omitted from the file and from all messages.</summary>
-    public Secrets Secrets { get; init; } = new();
 
     /// <summary>Receives every line as well, with its secrets.</summary>
     public Action<string>? Echo { get; init; }
@@ -160,7 +158,7 @@ internal sealed partial class NodeLog : IDisposable
         var times = new Queue<(long ClockNs, long Line)>(ReadPairs(TimesOf(path)));
         var originals = ReadOriginals(path);
         var (number, timeNs) = (0, 0L);
-        foreach (var text in File.Exists(path) ? File.ReadLines(path) : [])
+        foreach (var text in File.Exists(path) ? BoundedLineReader.ReadCut(path) : [])
         {
             number++;
             while (times.TryPeek(out var next) && next.Line <= number)
@@ -176,18 +174,20 @@ internal sealed partial class NodeLog : IDisposable
     /// <param name="clockNs">On the machine's monotonic clock.</param>
     /// <exception cref="FileNotFoundException">An earlier version wrote the log, without timestamps.</exception>
     public static int? FirstLineAfter(string path, long clockNs) =>
-        Pairs(File.ReadLines(TimesOf(path))).Where(noted => noted.First > clockNs).Select(noted => (int?)noted.Second).FirstOrDefault();
+        Pairs(BoundedLineReader.ReadCut(TimesOf(path)))
+            .Where(noted => noted.First > clockNs).Select(noted => (int?)noted.Second).FirstOrDefault();
 
-    /// <summary>Copies lines until the process closes the stream.</summary>
+    /// <summary>Copies lines until the process closes the stream. It cuts them at <see cref="BoundedLineReader.MaxLogBytes"/>.</summary>
     public async Task CopyAsync(StreamReader from)
     {
         var (move, begun) = (-1, "");
-        while (await from.ReadLineAsync() is { } read)
+        var reader = new BoundedLineReader(from.BaseStream, BoundedLineReader.MaxLogBytes);
+        while (await reader.ReadLineAsync() is { } read)
         {
             // A marker may interrupt a line of the node.
             if (read.Split(MoveMark) is [var start, var number] && int.TryParse(number, CultureInfo.InvariantCulture, out var next))
             {
-                (move, begun) = (next, begun + start);
+                (move, begun) = (next, begun.Length < BoundedLineReader.MaxLogBytes ? begun + start : begun);
                 continue;
             }
 
@@ -231,7 +231,7 @@ internal sealed partial class NodeLog : IDisposable
     private static Dictionary<int, string> ReadOriginals(string path)
     {
         var originals = new Dictionary<int, string>();
-        foreach (var entry in File.Exists(OriginalsOf(path)) ? File.ReadLines(OriginalsOf(path)) : [])
+        foreach (var entry in File.Exists(OriginalsOf(path)) ? BoundedLineReader.ReadCut(OriginalsOf(path)) : [])
         {
             if (entry.Split(' ', 2) is [var left, var line] && int.TryParse(left, CultureInfo.InvariantCulture, out var number))
                 originals[number] = line;
@@ -240,7 +240,8 @@ internal sealed partial class NodeLog : IDisposable
         return originals;
     }
 
-    private static IEnumerable<(long First, long Second)> ReadPairs(string path) => Pairs(File.Exists(path) ? File.ReadLines(path) : []);
+    private static IEnumerable<(long First, long Second)> ReadPairs(string path) =>
+        Pairs(File.Exists(path) ? BoundedLineReader.ReadCut(path) : []);
 
     /// <summary>Parses lines of two numbers. It skips other lines, because a killed harness may leave half a line.</summary>
     private static IEnumerable<(long First, long Second)> Pairs(IEnumerable<string> lines)
@@ -265,7 +266,7 @@ internal sealed partial class NodeLog : IDisposable
     private string Add(string original)
     {
         Echo?.Invoke(original);
-        var line = Secrets.OmitFrom(original);
+        var line = Secrets.Known.OmitFrom(original);
         lock (_gate)
         {
             WriteToFile(line, original);

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.Formats.Tar;
 using System.IO.Compression;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Disks;
@@ -170,7 +169,7 @@ internal sealed class SshWorld(SshCluster cluster, WorldAbilities abilities, str
                 await copy.WriteAsync(Convert.FromBase64String(piece.Base64));
             copy.Position = 0;
             await using var tar = new GZipStream(copy, CompressionMode.Decompress);
-            await TarFile.ExtractToDirectoryAsync(tar, target, overwriteFiles: true);
+            await SparseFiles.ExtractAsync(tar, target, CancellationToken.None);
         }
         catch (Exception lost) when (lost is KernelException or IOException or InvalidDataException)
         {

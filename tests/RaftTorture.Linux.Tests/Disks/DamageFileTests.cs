@@ -1,3 +1,4 @@
+using System.Formats.Tar;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Scenarios.Faults;
@@ -136,6 +137,58 @@ public sealed class DamageFileTests
         Assert.That(SystemCalls.EndOfData(copied), Is.InRange(2 << 20, 8 << 20));
         var (expected, actual) = (await File.ReadAllBytesAsync(Log), await File.ReadAllBytesAsync(Path.Combine(copy.Path, "log")));
         Assert.That(actual.AsSpan().SequenceEqual(expected));
+    }
+
+    [Test, Platform("Linux")]
+    public async Task A_copy_leaves_out_what_is_not_a_regular_file_and_stores_no_zeros()
+    {
+        await File.WriteAllBytesAsync(Log, [.. _content, .. new byte[8 << 20]]);
+        using var pipe = System.Diagnostics.Process.Start("mkfifo", Path.Combine(_directory.Path, "pipe"));
+        await pipe.WaitForExitAsync();
+        using var copy = new TemporaryDirectory();
+        await using var kernel = new OwnKernel();
+
+        await kernel.AskAsync(new CopyFiles(_directory.Path, copy.Path), default);
+
+        Assert.That(Directory.GetFiles(copy.Path).Select(Path.GetFileName), Has.Member("log").And.No.Member("pipe"));
+        AssertSparse(Path.Combine(copy.Path, "log"));
+    }
+
+    [Test, Platform("Linux")]
+    public async Task An_archive_is_extracted_without_its_devices_and_its_zeros()
+    {
+        using var archive = new MemoryStream();
+        await using (var writer = new TarWriter(archive, leaveOpen: true))
+        {
+            var content = new MemoryStream([.. _content, .. new byte[8 << 20]]);
+            await writer.WriteEntryAsync(new PaxTarEntry(TarEntryType.BlockDevice, "device"));
+            await writer.WriteEntryAsync(new PaxTarEntry(TarEntryType.RegularFile, "log") { DataStream = content });
+        }
+
+        archive.Position = 0;
+        using var copy = new TemporaryDirectory();
+
+        await SparseFiles.ExtractAsync(archive, copy.Path, default);
+
+        Assert.That(Directory.GetFiles(copy.Path).Select(Path.GetFileName), Is.EqualTo(["log"]));
+        AssertSparse(Path.Combine(copy.Path, "log"));
+    }
+
+    [Test, Platform("Linux")]
+    public void Preallocated_zeros_are_freed_in_place()
+    {
+        File.WriteAllBytes(Log, [.. _content, .. new byte[8 << 20]]);
+
+        SparseFiles.FreeZeros(new FileInfo(Log));
+
+        AssertSparse(Log);
+    }
+
+    private void AssertSparse(string path)
+    {
+        using var file = SystemCalls.OpenForReading(path);
+        Assert.That(SystemCalls.EndOfData(file), Is.LessThan(1 << 20));
+        Assert.That(File.ReadAllBytes(path).AsSpan().SequenceEqual([.. _content, .. new byte[8 << 20]]));
     }
 
     private async Task<DamageReport> DamageAsync(DataDamage damage, long seed, string? data = null, params string[] globs)

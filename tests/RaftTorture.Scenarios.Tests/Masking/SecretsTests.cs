@@ -30,10 +30,10 @@ public class SecretsTests
     [TestCase("\e[3mtoken\e[0m\e[2m=\e[0m§ \e[3mterm\e[0m=7")]
     public void Only_the_value_is_omitted_from_a_line(string line)
     {
-        foreach (var shown in Values.Select(value => Secrets.OmitRecognised(line.Replace("§", value))))
+        foreach (var shown in Values.Select(value => new Secrets().OmitFrom(line.Replace("§", value))))
         {
             Assert.That(shown, Is.EqualTo(line.Replace("§ and more", "§").Replace("§", Credentials.Omitted)));
-            Assert.That(Secrets.OmitRecognised(shown), Is.EqualTo(shown));
+            Assert.That(new Secrets().OmitFrom(shown), Is.EqualTo(shown));
         }
     }
 
@@ -45,11 +45,11 @@ public class SecretsTests
     [TestCase("password=§", "1234")]
     [TestCase("Cookie: §", "a=b; session=c")]
     public void A_value_of_an_unusual_form_is_omitted_whole(string line, string value) =>
-        Assert.That(Secrets.OmitRecognised(line.Replace("§", value)), Is.EqualTo(line.Replace("§", Credentials.Omitted)));
+        Assert.That(new Secrets().OmitFrom(line.Replace("§", value)), Is.EqualTo(line.Replace("§", Credentials.Omitted)));
 
     [Test]
     public void A_line_of_JSON_stays_JSON() =>
-        Assert.That(Secrets.OmitRecognised("""{"password":123456,"a":1}"""), Is.EqualTo("""{"password":"(omitted)","a":1}"""));
+        Assert.That(new Secrets().OmitFrom("""{"password":123456,"a":1}"""), Is.EqualTo("""{"password":"(omitted)","a":1}"""));
 
     [TestCase("could not pass entry 7 to n3: disk is full")]
     [TestCase("authority mismatch: term 7 is older than term 9")]
@@ -64,14 +64,14 @@ public class SecretsTests
     [TestCase("http://10.0.0.1:2380/raft?from=a@b the bearer of bad news, signature mismatch")]
     [TestCase("core.raft: failed to rotate TLS key: error=\"failed to write keyring: node is not the leader\"")]
     [TestCase("--password must be set; Encrypt: Gossip: false")]
-    public void An_ordinary_line_stays_whole(string line) => Assert.That(Secrets.OmitRecognised(line), Is.EqualTo(line));
+    public void An_ordinary_line_stays_whole(string line) => Assert.That(new Secrets().OmitFrom(line), Is.EqualTo(line));
 
     [Test]
     public void A_line_of_a_megabyte_is_searched_to_its_end([Values("a", "token=", "a:", "://", "a:b@", "key ", "\\", "eyJa-")] string part)
     {
         var line = $"{string.Concat(Enumerable.Repeat(part, 1_000_000 / part.Length))} x@y password=hunter2";
 
-        Assert.That(Secrets.OmitRecognised(line), Does.EndWith(" password=(omitted)"));
+        Assert.That(new Secrets().OmitFrom(line), Does.EndWith(" password=(omitted)"));
     }
 
     [TestCase("redis-server --requirepass § --masterauth § --port 6379")]
@@ -86,19 +86,19 @@ public class SecretsTests
     public void A_command_is_shown_without_its_secrets(string command)
     {
         foreach (var value in Values)
-            Assert.That(Secrets.OmitFromCommand(Words(command, value)), Is.EqualTo(Words(command)));
+            Assert.That(new Secrets().Show(Words(command, value)), Is.EqualTo(Words(command)));
     }
 
     [TestCase("serve --gossip pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=", "serve --gossip (omitted)")]
     [TestCase("mysql -pHunter2 -peers n2", "mysql -p(omitted) -peers n2")]
     public void A_secret_in_a_command_is_also_recognised_by_its_form(string command, string shown) =>
-        Assert.That(Secrets.OmitFromCommand(Words(command)), Is.EqualTo(Words(shown)));
+        Assert.That(new Secrets().Show(Words(command)), Is.EqualTo(Words(shown)));
 
     [TestCase("etcd --initial-cluster n1=http://10.0.0.1:2380,n2=http://10.0.0.2:2380 --initial-cluster-state new --max-keys 100000")]
     [TestCase("nats-server -a 10.0.0.1 -p 4222 --auth=false --tls-key-file /a/key.pem --session-timeout 5000ms -data /tmp/a1b2c3d4e5f6g7")]
     [TestCase("serve --peers 1@10.0.0.1:7000,2@10.0.0.2:7000 --peer n2:7000@10.0.0.2 --no-auth start -Xmx512m")]
     public void An_ordinary_command_stays_whole(string command) =>
-        Assert.That(Secrets.OmitFromCommand(Words(command)), Is.EqualTo(Words(command)));
+        Assert.That(new Secrets().Show(Words(command)), Is.EqualTo(Words(command)));
 
     [Test]
     public void A_secret_of_a_command_is_omitted_wherever_the_node_prints_it()
@@ -112,6 +112,33 @@ public class SecretsTests
             Is.EqualTo("node-one of postgres at 10.0.0.1 tries (omitted), (omitted) and (omitted)"));
     }
 
+    [TestCase("raft.toml", "id = 7\npassword = \"§\"", "hunter2")]
+    [TestCase("raft.yaml", "tls:\n  raft_key: §\n", "hunter2")]
+    [TestCase("raft.json", """{"store":"postgres://u:§@db/x"}""", "hunter2")]
+    [TestCase("redis.conf", "port 6379\nrequirepass §", "correcthorse")]
+    [TestCase("raft.conf", "join §;", "madeup7Qx9Lm2")]
+    [TestCase("token", "§\n", "hunter2")]
+    [TestCase("a.pem", "-----BEGIN PRIVATE KEY-----\n§\n-----END PRIVATE KEY-----", "MC4CAQAwBQYDK2VwBCIEIJ7x9+Lm2Zk4Qa8")]
+    public void A_secret_of_a_file_is_omitted_wherever_the_node_prints_it(string name, string text, string value)
+    {
+        var secrets = new Secrets();
+
+        secrets.LearnFile(name, text.Replace("§", value));
+
+        Assert.That(secrets.OmitLearned($"unlocking with {value}"), Is.EqualTo("unlocking with (omitted)"));
+    }
+
+    [Test]
+    public void The_ordinary_settings_and_the_comments_of_a_file_stay_in_the_logs()
+    {
+        const string line = "node-one identifies 8e9e05c52164694d in /var/lib/a1b2c3d4e5f6g7";
+        var secrets = new Secrets();
+
+        secrets.LearnFile("a.yaml", "# The token identifies us.\nname: node-one\nid: 8e9e05c52164694d\ndata: /var/lib/a1b2c3d4e5f6g7");
+
+        Assert.That(secrets.OmitFrom(line), Is.EqualTo(line));
+    }
+
     [TestCase("panic: cannot open postgres://admin:§@db/x password=§", null)]
     [TestCase("panic: token=§", "main.open")]
     [TestCase("panic: password=§ was refused by all of the many servers that the configuration of this node lists as its own", "open")]
@@ -120,7 +147,7 @@ public class SecretsTests
     {
         foreach (var value in (string[])[.. Values, "correct-horse-battery"])
         {
-            var crash = Crash(Secrets.OmitRecognised(line.Replace("§", value)), place);
+            var crash = Crash(new Secrets().OmitFrom(line.Replace("§", value)), place);
 
             Assert.That(LoggedError.IdOf(crash), Is.EqualTo(LoggedError.IdOf(Crash(line.Replace("§", ""), place))));
         }

@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Histories;
+using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems.Described;
 using RaftTorture.TestKit;
@@ -37,10 +38,9 @@ public sealed class ResponseSecretsTests
     [Platform(Exclude = "Win", Reason = "it needs sh")]
     public async Task A_command_that_fails_does_not_show_a_saved_token()
     {
-        var run = new RunWords();
-        run.Secrets.Learn("token", "hunter2");
+        Secrets.Known.Learn("token", "hunter2-saved");
 
-        var result = await run.TryRunAsync(["sh", "-c", "echo $0 was refused; exit 1", "hunter2"], Hang.Limit, CancellationToken.None);
+        var result = await RunWords.TryRunAsync(["sh", "-c", "echo $0 was refused; exit 1", "hunter2-saved"], Hang.Limit, default);
 
         Assert.That(result.WhyFailed, Does.EndWith(": (omitted) was refused"));
     }

@@ -84,7 +84,7 @@ public sealed class RestartInjectorTests
     public void The_exit_of_a_process_that_was_never_ready_is_unexpected_only_if_it_crashed(int code, bool isSurprise)
     {
         using var directory = new TemporaryDirectory();
-        using var node = new WorldNode(new("n1", System.Net.IPAddress.Loopback, "/data"), [], null!, null!, directory.Path, new());
+        using var node = new WorldNode(new("n1", System.Net.IPAddress.Loopback, "/data"), [], null!, null!, directory.Path);
         Assert.That(node.IsSurprise(new PaperProcess(1_000_000_000), code), Is.EqualTo(isSurprise));
     }
 
