@@ -56,17 +56,36 @@ internal static partial class CrashForms
     {
         var last = Enumerable.Range(0, lines.Count).Reverse().Where(n => CrashReport.IsOrdinary(lines[n])).Take(LastLines)
             .Where(n => (exitCode == 1 && GoLog().IsMatch(LoggedError.Start(lines[n]))) || Failure().IsMatch(LoggedError.Start(lines[n])));
-        return (error is { } index ? last.Append(index) : last).Where(n => !IsRoutine(lines, n)).Select(n => CrashReport.Read(lines, n))
-            .FirstOrDefault() ?? new("");
+        var errors = (error is { } index ? last.Append(index) : last).Where(n => !CrashReport.IsHarmless(LoggedError.Start(lines[n])));
+        var warnings = last.Where(n => Warning().IsMatch(LoggedError.Start(lines[n])) && Failure().IsMatch(LoggedError.Start(lines[n])));
+        return errors.Concat(warnings).Where(n => !IsUsual(lines, n)).Select(n => CrashReport.Read(lines, n)).FirstOrDefault() ?? new("");
     }
 
-    /// <summary>Whether a line is below error level, is about an unreachable peer, or was logged earlier without causing an exit.</summary>
-    private static bool IsRoutine(IReadOnlyList<string> lines, int index)
+    /// <summary>
+    /// Appends the complaints just before an error that has no place, and only says that something has failed. Many servers log why they
+    /// cannot go on, often as a warning, and then always exit with the same line.
+    /// </summary>
+    public static CrashReport AddCause(CrashReport report, IReadOnlyList<string> lines)
+    {
+        if (report.Place is not null || !GivesUp().IsMatch(report.Error.Split(": ")[^1]))
+            return report;
+        var causes = Enumerable.Range(0, lines.Count).Reverse().Where(n => CrashReport.IsOrdinary(lines[n]))
+            .SkipWhile(n => LoggedError.MessageOf(lines[n]) != report.Error).Skip(1).Take(LastLines)
+            .Where(n => IsComplaint(LoggedError.Start(lines[n])) && !IsUsual(lines, n))
+            .Select(n => LoggedError.MessageOf(lines[n]))
+            .Where(cause => !cause.Contains(report.Error, StringComparison.Ordinal));
+        return report with { Error = string.Join(": ", causes.Prepend(report.Error)) };
+
+        static bool IsComplaint(string line) =>
+            Warning().IsMatch(line) || (!CrashReport.IsHarmless(line) && (Failure().IsMatch(line) || LoggedError.Rank(line) > 0));
+    }
+
+    /// <summary>Whether a line is about an unreachable peer, or was logged earlier without causing an exit.</summary>
+    private static bool IsUsual(IReadOnlyList<string> lines, int index)
     {
         var (line, words) = (LoggedError.Start(lines[index]), WordsOf(lines[index]));
         var earlier = lines.Take(index + 1 - LastLines).TakeLast(ComparedLines);
-        return CrashReport.IsHarmless(line) || (LostPeer().IsMatch(line) && index < lines.Count - 1)
-            || earlier.Any(e => WordsOf(e) == words);
+        return (LostPeer().IsMatch(line) && index < lines.Count - 1) || earlier.Any(e => WordsOf(e) == words);
 
         static string WordsOf(string line) => LoggedError.Slug(LoggedError.MessageOf(line));
     }
@@ -97,6 +116,14 @@ internal static partial class CrashForms
         @"(error|exception)\b|\b(fail(s|ed|ure)?|cannot|can't|could ?n[o']t|unable|invalid|corrupt\w*|mismatch|unexpected|inconsistent)\b",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Failure();
+
+    [GeneratedRegex(
+        @"\b(fail|cannot|can't|could ?n[o']t|unable|error|fatal|exit|abort|giving up|shut|stop|terminat)",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex GivesUp();
+
+    [GeneratedRegex(@"\bwarn(ing)?\b|^W\d{4} ", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex Warning();
 
     /// <summary>
     /// Matches errors about an unreachable peer. Unlike <see cref="CrashReport.LostConnection"/> it excludes EOF, which a torn file also

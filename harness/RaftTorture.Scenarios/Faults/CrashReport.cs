@@ -62,7 +62,7 @@ internal sealed partial record CrashReport(string Error, string? Place = null)
                 : null);
         if (better is null && chosen is not null && report.Place is null)
             better = report with { Place = ErlangCrash.FindPrintedFunction(lines.Skip(chosen.Index).Take(Near).Select(LoggedError.Start)) };
-        return better ?? report;
+        return CrashForms.AddCause(better ?? report, lines);
     }
 
     /// <summary>Adds this report to a node's failure.</summary>

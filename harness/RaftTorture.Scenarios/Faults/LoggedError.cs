@@ -38,10 +38,15 @@ public static partial class LoggedError
     }
 
     /// <summary>The words of a text without digits, because times, indexes, addresses and names of nodes differ each time.</summary>
+    /// <remarks>A long text keeps its start and its end, because a wrapped error has its cause last.</remarks>
     public static string Slug(string text)
     {
+        const int headLength = 40;
         var slug = string.Join('-', Words().Matches(text).Select(word => word.Value).Where(word => !word.Any(char.IsDigit)));
-        return slug[..Math.Min(slug.Length, MaxIdLength)].ToLowerInvariant();
+        if (slug.Length <= MaxIdLength)
+            return slug.ToLowerInvariant();
+        var (head, tail) = (slug[..headLength], slug[^(MaxIdLength - headLength)..]);
+        return (head[..(head.LastIndexOf('-') + 1)] + tail[(tail.IndexOf('-') + 1)..]).ToLowerInvariant();
     }
 
     /// <summary>
@@ -52,7 +57,8 @@ public static partial class LoggedError
         if (IsHang(failure))
             return "no-restart-hangs";
         var report = ReportOf(failure);
-        var words = Slug(Values().Replace(report.Error, " ").Replace(Credentials.Omitted, " "));
+        var unquoted = QuotedError().Replace(report.Error, " ${text} ");
+        var words = Slug(Values().Replace(unquoted, " ").Replace(Credentials.Omitted, " "));
         var error = words is "" ? SlugOfEnd(failure) : words.TrimEnd('-');
         return PrefixOf(failure) + error + (report.Place is { } place ? $"-in-{SlugOfPlace(place)}" : "");
     }
@@ -173,6 +179,10 @@ public static partial class LoggedError
         + @"|(?<![\w-])([\w-]*\d|rehearsal|nobody-reads-this|unread\b)[\w-]*",
         RegexOptions.ExplicitCapture)]
     private static partial Regex Values();
+
+    /// <summary>The field with the error in a structured log line. Its quotes mark no value.</summary>
+    [GeneratedRegex(@"(?<=\berr(or)?=)""(?<text>(\\.|[^""\\])*)""", RegexOptions.ExplicitCapture)]
+    private static partial Regex QuotedError();
 
     [GeneratedRegex(@"^(crash|no-restart)-(sig[a-z0-9]+|exit-code-\d+)$", RegexOptions.ExplicitCapture)]
     private static partial Regex BareId();

@@ -56,6 +56,31 @@ public sealed class CrashNameTests
         Assert.That(crashes.Select(crash => Logged(crash.Lines)).OfType<NodeFailure>().Select(LoggedError.IdOf).Except(ids), Is.Empty);
     }
 
+    [TestCase("WARN failed to open the database: {0}", "my-raft: server configuration failed")]
+    [TestCase("WARN failed to open the database: {0}", "bye")]
+    [TestCase(
+        "2026-03-01T10:00:00Z|00001|ovsdb_server|WARN|failed to open database '/data/test.db': ovsdb error: {0}",
+        "2026-03-01T10:00:00Z|00002|ovsdb_server|WARN|failed to configure databases", "ovsdb-server: server configuration failed")]
+    [TestCase("WARN {0}", "my-raft: fatal: cannot start")]
+    [TestCase("ERROR {0}", "INFO shutting down", "fatal: giving up")]
+    [TestCase("[ERROR] agent: Error starting agent: error=\"Failed to start Raft: {0}\"")]
+    [TestCase("Error: failed to open the store: failed to create the snapshot store: failed to run the plan: failed to run a step: {0}")]
+    public void Crashes_with_the_same_last_words_get_the_ids_of_their_causes(params string[] lines)
+    {
+        string[] causes = ["record 7 is torn", "a file is in the way", "record 19 is torn"];
+
+        var ids = causes.Select(cause => IdOfExit(1, [.. lines.Select(line => line.Replace("{0}", cause))])).ToList();
+
+        Assert.That(ids[0], Does.EndWith("record-is-torn").And.EqualTo(ids[2]));
+        Assert.That(ids[1], Does.EndWith("a-file-is-in-the-way"));
+    }
+
+    [TestCase("INFO failed to find a snapshot")]
+    [TestCase("WARN dial tcp: connection refused")]
+    [TestCase("WARN the disk is slow", "INFO a", "INFO b", "INFO c", "WARN the disk is slow")]
+    public void A_routine_line_before_the_last_one_is_no_cause(params string[] lines) =>
+        Assert.That(IdOfExit(1, [.. lines, "server: startup failed"]), Is.EqualTo("crash-server-startup-failed"));
+
     [Test]
     public void A_fatal_line_of_Go_determines_the_crash_id_whatever_else_is_logged([Values("plain", "after-error")] string kind)
     {
