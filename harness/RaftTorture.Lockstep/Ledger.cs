@@ -62,7 +62,7 @@ public sealed class Ledger
 
     /// <summary>Says why an entry of <see cref="AbandonedChecks"/> makes the verdict unknown.</summary>
     public static string Describe(TrialOutcome.Skipped abandoned) =>
-        $"the check '{abandoned.AbandonedCheck}' ({abandoned.Check}) was abandoned every time, because {abandoned.Why}";
+        $"the check '{abandoned.AbandonedCheck}' ({abandoned.Check}) was abandoned, because {abandoned.Why}";
 
     /// <summary>The verdict if no failure and no gap is expected.</summary>
     /// <inheritdoc cref="OpenSubjects" path="/param"/>

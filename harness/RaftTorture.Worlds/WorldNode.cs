@@ -1,8 +1,10 @@
 using System.Diagnostics;
 using RaftTorture.Kv.Api;
 using RaftTorture.Linux;
+using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Systems;
@@ -189,6 +191,22 @@ internal sealed class WorldNode : IWorldNode, IDisposable
                 ? (await _kernel.AskAsync(new MeasureUsage(process.Pid, process.DataPath) { IsTracer = isTraced }, cancellation))
                     .ToSample(nowNs, Id)
                 : null;
+        }
+        catch (KernelException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Finds the files that the node has written lately; null if it is down, or if they cannot be read.</summary>
+    public async Task<WrittenFiles?> FindWrittenFilesAsync(TimeSpan within, bool isTraced, CancellationToken cancellation)
+    {
+        if (Process is not { IsAlive: true } process)
+            return null;
+        try
+        {
+            var request = new FindWrittenFiles(process.Pid, process.DataPath, RunDirectory.TraceName, within) { IsTracer = isTraced };
+            return await _kernel.AskAsync(request, cancellation);
         }
         catch (KernelException)
         {

@@ -10,6 +10,8 @@ namespace RaftTorture.Lockstep.Tests;
 [Parallelizable(ParallelScope.All)]
 internal sealed class CheckTests
 {
+    public const string HalfIsolated = "walk/four: isolate second +0, isolate third +0, writes leader +0, heal same +0";
+
     private const string Silence = "catch-up/behind: silent at message 1", Failover = "failover/unsent";
 
     private static readonly Plan Three = new() { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"] };
@@ -25,6 +27,16 @@ internal sealed class CheckTests
 
         Assert.That(Ids(verdict), Is.EqualTo(["minority-commit"]));
         Assert.That(rules.Ledger.Failures.Select(failure => failure.Id).Distinct(), Is.EqualTo(["minority-commit"]));
+    }
+
+    [TestCase(false, new string[0])]
+    [TestCase(true, new[] { "quorum" })]
+    public void Two_of_four_may_commit_unless_the_members_can_change(bool hasOperator, string[] abandoned)
+    {
+        var (verdict, trial, _) = RunEpisodes(Plain.WithHalfCommits() with { HasOperator = hasOperator }, HalfIsolated, Plain);
+
+        Assert.That(Ids(verdict), Is.Empty);
+        Assert.That(trial.SkippedChecks.Select(each => each.AbandonedCheck).OfType<string>(), Is.EqualTo(abandoned));
     }
 
     [TestCase(true, new[] { "stall-after-disk-error" })]

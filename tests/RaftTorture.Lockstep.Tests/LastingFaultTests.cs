@@ -194,7 +194,7 @@ internal sealed class LastingFaultTests
     }
 
     [TestCase("C03", "catch-up/behind", "none of its 2 peers")]
-    [TestCase("E10", "walk/four", "of its 3 peers")]
+    [TestCase("C03", "walk/four", "none of its 3 peers")]
     public void A_write_acknowledged_without_a_majority_is_found_although_it_is_never_lost(string mutant, string episode, string heard)
     {
         var (verdict, _, _) = RunEpisodes(Operated.With(mutant), episode);

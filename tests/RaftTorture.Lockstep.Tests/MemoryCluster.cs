@@ -63,6 +63,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
             ChecksMajority = _system.ChecksMajority,
             ChecksSuccessor = _system.ChecksSuccessor,
             KeyTtlSeconds = _system.KeyTtlSeconds,
+            MaxClockJumpSeconds = _system.MaxClockJumpSeconds,
             FailOn = _system.FailOn is { } check ? [check] : [],
             Bounds = _system.MaxOpenFiles is { } max ? new Dictionary<string, int> { ["open-files"] = max } : [],
             HasCas = _system.HasCas,
@@ -417,6 +418,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     }
 
     public void AllowExit(string node, bool isAllowed = true) => _nodes[node].MayExit = isAllowed;
+
+    public IReadOnlyList<WrittenFiles> FindWrittenFiles() => [_system.WrittenFiles];
 
     public void Wipe(string node)
     {

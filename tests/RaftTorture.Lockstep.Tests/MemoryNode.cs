@@ -209,7 +209,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     public void Pause(long ns)
     {
         Jump(ns);
-        if (IsUp && ns / 1_000_000 > system.ExitsAfterPauseMs)
+        if (IsUp && (ns / 1_000_000 > system.ExitsAfterPauseMs || NowMs > system.ExitsAtAgeMs))
             Exit();
     }
 

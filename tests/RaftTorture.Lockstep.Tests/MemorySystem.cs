@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using RaftTorture.Raft;
 using RaftTorture.Replica;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
@@ -444,6 +445,11 @@ internal sealed record MemorySystem(string Name)
     /// <summary>The field <c>key-ttl-seconds</c> of a target file.</summary>
     public int? KeyTtlSeconds { get; init; }
 
+    /// <summary>The field <c>max-clock-jump-seconds</c> of a target file.</summary>
+    public int? MaxClockJumpSeconds { get; init; }
+
+    public WrittenFiles WrittenFiles { get; init; } = new(HasData: true, []);
+
     /// <summary>A snapshot takes this many more bytes on the wire, as a preallocated file does.</summary>
     public int SnapshotPaddingBytes { get; init; }
 
@@ -464,6 +470,9 @@ internal sealed record MemorySystem(string Name)
 
     /// <summary>A watchdog ends a node whose clock jumps by more than this.</summary>
     public int? ExitsAfterPauseMs { get; init; }
+
+    /// <summary>A bug: a counter overflows, and ends a node whose clock jumps past this age.</summary>
+    public long? ExitsAtAgeMs { get; init; }
 
     /// <summary>A follower never responds to a client.</summary>
     public bool HoldsRequestsAsFollower { get; init; }
@@ -506,6 +515,9 @@ internal sealed record MemorySystem(string Name)
 
     public MemorySystem With(string mutant) => this with { Hooks = MutantCatalog.Find(mutant)!.Hooks };
 
+    /// <summary>For clusters of four: two nodes commit, and three elect.</summary>
+    public MemorySystem WithHalfCommits() => this with { Hooks = new() { Rules = new FlexibleQuorums() } };
+
     /// <summary>Returns the profile that the first trial of a sweep would measure.</summary>
     public SystemProfile Measure() => Measured.GetOrAdd(this, _ =>
     {
@@ -533,4 +545,11 @@ internal sealed record MemorySystem(string Name)
     };
 
     public override string ToString() => Name;
+}
+
+file sealed class FlexibleQuorums : RaftRules
+{
+    public override bool IsQuorum(int count, int members) => 2 * count >= members;
+
+    public override int CountVotes(IEnumerable<NodeId> granted) => base.CountVotes(granted) - 1;
 }

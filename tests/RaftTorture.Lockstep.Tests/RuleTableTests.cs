@@ -196,11 +196,6 @@ internal sealed class RuleTableTests
         Assert.That(outcomes.Where(each => each.Name == "previous-entry").Select(each => each.State), Is.All.EqualTo(RuleState.Held));
     }
 
-    [TestCase("durable-vote", RuleState.Held, "The power cut was replaced by kill -9")]
-    [TestCase("durable-entry", RuleState.Untestable, "needs a power cut")]
-    public void Without_power_cuts_the_result_says_what_is_untested(string rule, RuleState state, string why) =>
-        AssertOutcome(Test(rule, Plain with { CanCutPower = false }), state, why);
-
     [TestCase("deposed-read", "needs a pause")]
     [TestCase("durable-entry", "needs a stalled fsync")]
     public void An_action_that_the_machine_cannot_take_leaves_its_rule_not_tested(string rule, string why) =>
@@ -246,7 +241,7 @@ internal sealed class RuleTableTests
         var outcome = Test(Rule.Find("durable-vote")!, Plain with { FailsAfterPowerCut = true }, new SystemProfile(), verdicts.Add);
 
         Assert.That(verdicts.Select(RuleOutcome.IsFailedRestart).Take(3), Is.EqualTo([true, true, false]));
-        AssertOutcome(outcome, RuleState.Held, "replaced by kill -9");
+        AssertOutcome(outcome, RuleState.Untestable, "nodes do not restart after one");
     }
 
     [TestCase(false, true, "the test could not confirm that it happened")]

@@ -94,10 +94,39 @@ internal sealed class ScaleTests
 
     [TestCase("uptime/idle", Validity.Invalid, "")]
     [TestCase("uptime/follower-down", Validity.Invalid, "")]
-    [TestCase("uptime/idle step=1800", Validity.Valid, "clock-jump")]
-    [TestCase("uptime/overflow", Validity.Valid, "clock-jump")]
-    public void A_token_that_expires_is_a_finding_only_after_small_steps(string episode, Validity validity, string warning) =>
-        Assert.That(Run(Expiring, episode), Is.EqualTo((validity, warning)));
+    [TestCase("uptime/idle step=1800", Validity.Unknown, "clock-jump")]
+    [TestCase("uptime/overflow", Validity.Unknown, "clock-jump")]
+    public void A_token_that_expires_is_a_finding_only_after_small_steps(string episode, Validity validity, string abandoned) =>
+        Assert.That(Run(Expiring, episode), Is.EqualTo((validity, abandoned)));
+
+    [TestCase("uptime/overflow", 86_400, Validity.Invalid)]
+    [TestCase("uptime/idle step=1800", 1800, Validity.Invalid)]
+    [TestCase("uptime/idle step=1800", 60, Validity.Valid)]
+    public void The_target_file_says_which_jumps_a_renewed_token_must_survive(string episode, int seconds, Validity validity) =>
+        Assert.That(Run(Renewing with { MaxClockJumpSeconds = seconds }, episode), Is.EqualTo((validity, "")));
+
+    [TestCase(null, Validity.Unknown)]
+    [TestCase(60, Validity.Valid)]
+    public void A_search_of_a_system_that_needs_small_jumps_passes_only_if_the_target_file_says_so(int? seconds, Validity validity)
+    {
+        var search = Search(Renewing with { MaxClockJumpSeconds = seconds }, Operated, "uptime/overflow,uptime/elections", 2);
+
+        Assert.That(search.Ledger.Decide(requiresPrerequisites: false), Is.EqualTo(validity));
+    }
+
+    [TestCase("uptime/overflow", 25 * 24)]
+    [TestCase("uptime/idle step=1800", 12)]
+    public void A_crash_after_equal_jumps_were_survived_is_a_finding(string episode, int hours) =>
+        Assert.That(Run(Operated with { ExitsAtAgeMs = hours * 60L * MinuteMs }, episode), Is.EqualTo((Validity.Invalid, "")));
+
+    [Test]
+    public void Small_steps_do_not_clear_an_exit_after_a_large_jump()
+    {
+        var ledger = Search(Operated with { ExitsAfterPauseMs = 10 * MinuteMs }, Operated, "uptime/idle", 5).Ledger;
+
+        Assert.That(ledger.Decide(requiresPrerequisites: false), Is.EqualTo(Validity.Unknown));
+        Assert.That(ledger.AbandonedChecks.Select(each => each.AbandonedCheck), Is.EqualTo(["clock-jump"]));
+    }
 
     [TestCase("503 no quorum in term 403")]
     [TestCase("500 entry 401 was not applied")]
@@ -186,7 +215,7 @@ internal sealed class ScaleTests
         Assert.That(story, Has.Some.Contains(sentence));
     }
 
-    [TestCase("all", 24, null, Validity.Valid, "expired-keys")]
+    [TestCase("all", 24, null, Validity.Unknown, "expired-keys")]
     [TestCase("all", 24, 24, Validity.Valid, "")]
     [TestCase("all", 24, 48, Validity.Invalid, "")]
     [TestCase("all", 6, 24, Validity.Invalid, "")]
@@ -204,6 +233,11 @@ internal sealed class ScaleTests
 
         Assert.That(Run(system, "uptime/idle"), Is.EqualTo((validity, warning)));
     }
+
+    [Test]
+    public void Vanished_keys_are_a_finding_if_the_target_file_fails_on_them() => Assert.That(
+        Run(Operated with { HasLostKey = (_, hours) => hours >= 24, FailOn = "expired-keys" }, "uptime/idle step=1800").Validity,
+        Is.EqualTo(Validity.Invalid));
 
     [TestCase("slow-link/snapshot")]
     [TestCase("large-state/snapshot mib=1")]
@@ -314,10 +348,12 @@ internal sealed class ScaleTests
     private static string Warnings(IEnumerable<TrialOutcome> outcomes) =>
         string.Join(' ', outcomes.OfType<TrialOutcome.Warned>().Select(each => each.Check).Distinct());
 
+    /// <returns>The verdict, with the ids of the warnings and of the checks that stay abandoned.</returns>
     private static (Validity Validity, string Warnings) Run(MemorySystem system, string episode)
     {
         var (verdict, trial, story) = RunEpisodes(system, episode, Operated);
         TestContext.Out.WriteLine($"{verdict.Summary}\n{string.Join('\n', story.TakeLast(8))}");
-        return (verdict.Validity, Warnings(trial.CheckOutcomes));
+        var abandoned = trial.SkippedChecks.Select(each => each.AbandonedCheck).Intersect(["clock-jump", "expired-keys"]);
+        return (verdict.Validity, Warnings(trial.CheckOutcomes) + string.Join(' ', abandoned));
     }
 }

@@ -69,6 +69,10 @@ internal sealed class WaiverTests
         [Waivers.ExitAfterRemoval] = new(Basic with { RemovesAfterMs = 1000, ExitsWhenRemoved = true }, LongSilence) { Measured = Basic },
         [Waivers.ClockDrift] = new(Plain with { MaxClockSkewMs = 1000 }) { MeasuresItself = true },
         [Waivers.ClientsLockedOut] = new(Plain with { RefusesClientsAfter = (3_600_000, "401") }, "uptime/idle"),
+        [Waivers.ClockJump] = new(Plain with { ExitsAfterPauseMs = 30_000 }, "uptime/idle"),
+        [Waivers.KeysMayExpire] = new(Plain with { HasLostKey = (_, hours) => hours >= 24 }, "uptime/idle step=1800"),
+        [Waivers.NoPowerCut] = new(Plain with { CanCutPower = false }, "catch-up/behind: power-cut at end"),
+        [Waivers.HalfCommits] = new(Basic.WithHalfCommits(), CheckTests.HalfIsolated) { Measured = Basic },
         [Waivers.DiskFaultMissed] = new(Plain with { HasVisibleFlushes = false }),
     };
 

@@ -123,7 +123,7 @@ internal sealed partial class DiskSurvey
     };
 
     /// <summary>Recognizes a debug log by its first line, because a name such as <c>raft.log</c> may also be the Raft log.</summary>
-    private static bool IsDebugLog(SafeFileHandle file)
+    public static bool IsDebugLog(SafeFileHandle file)
     {
         var start = new byte[256];
         var line = Encoding.Latin1.GetString(start, 0, RandomAccess.Read(file, start, 0)).Split('\n')[0];

@@ -18,6 +18,11 @@ internal static class ProcessTree
     /// <summary>The directories of its threads in <c>/proc</c>. Empty if the process is gone.</summary>
     public static string[] ThreadsOf(int pid) => TryRead(() => Directory.EnumerateDirectories($"/proc/{pid}/task"));
 
+    /// <summary>The paths that a process has open, as it sees them, without its standard streams. Empty if it is gone.</summary>
+    public static IEnumerable<string> OpenPathsOf(int pid) => TryRead(() => Directory.EnumerateFileSystemEntries($"/proc/{pid}/fd"))
+        .Where(link => Path.GetFileName(link) is not ("0" or "1" or "2"))
+        .Select(SystemCalls.TargetOf).OfType<string>().Where(Path.IsPathRooted);
+
     /// <summary>Whether the process is the first of a PID namespace below ours, as that of a container is.</summary>
     public static bool IsContainerInit(int pid) => OperatingSystem.IsLinux()
         && TryRead(() => File.ReadLines($"/proc/{pid}/status")).Any(line => line.Split('\t') is ["NSpid:", _, .., "1"]);

@@ -146,6 +146,8 @@ internal static class Calibration
         if (Groups(needed - 1).Take(needed > 1 ? followers.Length : 1).FirstOrDefault(CommitsAtOnce) is { } few)
         {
             var doAllCount = needed == 2 && Groups(1).All(CommitsAtOnce) && !CommitsAtOnce([]);
+            if (doAllCount && c.All.Length % 2 == 0)
+                return (null, true); // Two of four may commit, because an election needs three.
             return (new($"the majority is too small: {leader} acknowledged a write that had reached {Share(few)}", true), doAllCount);
         }
 

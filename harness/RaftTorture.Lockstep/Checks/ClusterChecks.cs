@@ -42,6 +42,7 @@ internal sealed class ClusterChecks
         LeakCheck.Definition,
         ResourceCheck.Definition,
         ExitCheck.Definition,
+        PowerCutCheck.Definition,
     ];
 
     /// <summary>What the checks have completed, waived or warned of since the last <see cref="Reset"/>.</summary>
@@ -105,7 +106,16 @@ internal sealed class ClusterChecks
         _conductor.AddToTimeline($"Warning: {message}.");
     }
 
-    private bool IsFatal(CheckDefinition check) => !check.IsWarning || _conductor.Abilities.FailOn.Contains(check.Id);
+    /// <summary>Reports a failure that a correct design could explain. It abandons a check that is not under <c>fail-on</c>.</summary>
+    /// <exception cref="FindingException">It counts as a failure.</exception>
+    public void ReportDoubt(Waiver explanation, string message)
+    {
+        if (IsFatal(explanation.Check))
+            throw new FindingException(explanation.Check.Symptoms.Single(), message);
+        Waive(explanation, message);
+    }
+
+    private bool IsFatal(CheckDefinition check) => !check.NeedsFailOn || _conductor.Abilities.FailOn.Contains(check.Id);
 
     private void Add(TrialOutcome outcome)
     {
@@ -135,6 +145,6 @@ internal sealed record CheckDefinition(string Id, string Question, params Sympto
     /// <summary>Creates its observer; null for a check that the final checks call in their own order.</summary>
     public Func<Conductor, IClusterCheck>? Create { get; init; }
 
-    /// <summary>Whether it only warns, unless the target file lists it under <c>fail-on</c>.</summary>
-    public bool IsWarning { get; init; }
+    /// <summary>Whether it fails only if the target file lists it under <c>fail-on</c>. Otherwise it warns, or is abandoned.</summary>
+    public bool NeedsFailOn { get; init; }
 }

@@ -9,7 +9,7 @@ internal sealed class DeadConnectionCheck(Conductor c) : IClusterCheck
         stallTitle: "A follower stayed behind until its silent connection was closed")
     {
         Create = c => new DeadConnectionCheck(c),
-        IsWarning = true,
+        NeedsFailOn = true,
     };
 
     private string? _stuck;

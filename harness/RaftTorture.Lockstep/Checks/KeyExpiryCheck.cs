@@ -5,7 +5,7 @@ using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>Lets the keys of an aged cluster expire, and warns if they do although the target file does not say so.</summary>
+/// <summary>Lets the keys of an aged cluster expire, and finds those that do although the target file does not say so.</summary>
 /// <remarks>
 /// The history gets a delete with an unknown outcome for each such key. The key may therefore vanish once, on all nodes. A key that only
 /// some nodes have lost is read again after it was absent, which is still a violation.
@@ -16,7 +16,7 @@ internal sealed class KeyExpiryCheck(Conductor c)
         "expired-keys", "whether keys outlast a long uptime",
         new Symptom("expired-keys", "Keys vanish as the cluster ages", Harm.WrongData, RuleOutcome.Replicas, "expired-keys"))
     {
-        IsWarning = true,
+        NeedsFailOn = true,
     };
 
     /// <summary>A key this close to its TTL may expire during the final checks.</summary>
@@ -45,14 +45,12 @@ internal sealed class KeyExpiryCheck(Conductor c)
 
     /// <summary>Call it after the keys were read on all nodes.</summary>
     /// <param name="age">Such as "25 hours".</param>
-    public void End(string age)
+    /// <returns>Null unless keys are gone on all nodes, and the target file has no TTL.</returns>
+    public string? FindLoss(string age)
     {
         var reads = c.Cluster.History.Where(e => e is { Type: EventType.Ok, F: Functions.Read }).ToLookup(e => e.Key, e => e.Value);
         var gone = _expirable.Count(key => reads[key].Any(value => value is not Value.Nil) && reads[key].Last() is Value.Nil);
-        if (gone > 0 && c.Abilities.KeyTtlSeconds is null && !LeaderReadCheck.HasViolation(c))
-        {
-            c.Checks.Report(Definition, $"after the cluster had aged by {age}, {gone} of {_expirable.Length} keys were gone on all nodes "
-                + "(if keys expire by design, set 'key-ttl-seconds' in the target file)");
-        }
+        return gone == 0 || c.Abilities.KeyTtlSeconds is not null || LeaderReadCheck.HasViolation(c) ? null
+            : $"after the cluster had aged by {age}, {gone} of {_expirable.Length} keys were gone on all nodes";
     }
 }

@@ -15,7 +15,7 @@ internal sealed class LeakCheck(Conductor c)
         "leak", "whether the nodes leak files, threads or memory",
         new Symptom("leak", "A node leaks files, threads or memory", Harm.Other, ResourcesVerdict.Name, "leak"))
     {
-        IsWarning = true,
+        NeedsFailOn = true,
     };
 
     /// <summary>With fewer samples, the growth of a healthy node is mostly its warm-up.</summary>

@@ -74,8 +74,18 @@ internal sealed class QuorumCheck(Conductor c) : IClusterCheck
     {
         if (!_writes.Remove(request, out var sentAt) || !request.IsOk)
             return;
-        if (MayBeMajority(c.Named(request.Node), 1 + c.All.Max(node => HeardBy(node).Length)))
+        var count = 1 + c.All.Max(node => HeardBy(node).Length);
+        if (MayBeMajority(c.Named(request.Node), count))
             return;
+
+        // Each half overlaps every majority that can elect a leader, as long as the voters stay the same (Flexible Paxos).
+        if (2 * count == c.All.Length)
+        {
+            if (c.Abilities.CanChangeMembers)
+                c.Checks.Waive(Waivers.HalfCommits);
+            return;
+        }
+
         var message = $"{request.Node} acknowledged a write of {request.Operation.Key} without a majority: since the request, "
             + $"it has received bytes from {Describe(HeardBy(c.Named(request.Node)))}";
         if (c.QuorumProblem is { IsTooSmall: true })

@@ -11,7 +11,7 @@ internal sealed class StallCheck(Conductor c)
     public static readonly CheckDefinition Definition = new(
         "slow-recovery", "whether the cluster recovers within the liveness limit", stallTitle: "The cluster was slow to recover")
     {
-        IsWarning = true,
+        NeedsFailOn = true,
     };
 
     /// <summary>The pause between ticks while only the limit in real time remains. It leaves the CPU to other trials.</summary>

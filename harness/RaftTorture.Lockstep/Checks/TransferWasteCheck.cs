@@ -11,7 +11,7 @@ internal sealed class TransferWasteCheck(Conductor c, Member node, long stateByt
         "wasted-transfer", "whether a catch-up sends little more than the state",
         new Symptom("wasted-transfer", "A catch-up sends the state many times", Harm.Other, ResourcesVerdict.Name, "wasted-transfer"))
     {
-        IsWarning = true,
+        NeedsFailOn = true,
     };
 
     /// <summary>A text encoding may double the size of the state, and one repetition may double that again.</summary>

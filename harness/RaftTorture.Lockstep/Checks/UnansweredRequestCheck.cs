@@ -11,7 +11,7 @@ internal sealed class UnansweredRequestCheck(Conductor c) : IClusterCheck
         stallTitle: "A node never answered a request, although it had caught up")
     {
         Create = c => new UnansweredRequestCheck(c),
-        IsWarning = true,
+        NeedsFailOn = true,
     };
 
     public void Observe(ClusterEvent clusterEvent)

@@ -33,6 +33,11 @@ internal static class Waivers
             Applies = c => c.RunsEpisodes && !QuorumCheck.IsSwitchedOff(c) && !QuorumCheck.IsOn(c),
             Abandons = true,
         }),
+        HalfCommits = Add(new("half-commits", QuorumCheck.Definition,
+            "half of the voters commit, which is unsafe with single-server membership changes (set 'majority: false' for joint consensus)")
+        {
+            IsPermanent = true,
+        }),
         QuorumShrank = Add(new("quorum-shrank", QuorumCheck.Definition, "the system may have removed unreachable voters by itself")),
 
         AppliedMayFall = Add(new("applied-may-fall", AppliedIndexCheck.Definition,
@@ -133,9 +138,24 @@ internal static class Waivers
         ExitAfterRemoval = Add(new("exit-after-removal", ExitCheck.Definition, "it was being removed from the cluster")),
         ClockDrift = Add(new("clock-drift", ExitCheck.Definition, "the drift of the wall clocks may explain it") { IsPermanent = true }),
 
+        ClockJump = Add(new("clock-jump", Uptime.Definition,
+            "the jump itself may explain a failure, as when a token expires (set 'max-clock-jump-seconds' to what the nodes must survive)")
+        {
+            IsPermanent = true,
+        }),
         ClientsLockedOut = Add(new("clients-locked-out", Uptime.Definition, "the clients' credentials may have expired")
         {
             IsPermanent = true,
+        }),
+
+        KeysMayExpire = Add(new("keys-may-expire", KeyExpiryCheck.Definition, "keys may expire by design (set 'key-ttl-seconds' if so)")
+        {
+            IsPermanent = true,
+        }),
+
+        NoPowerCut = Add(new("no-power-cut", PowerCutCheck.Definition, "no power cut hit data that the nodes wrote")
+        {
+            Abandons = true,
         }),
 
         DiskFaultMissed = Add(new("disk-fault-missed", DiskFaults, "the fault could not be injected"));

@@ -144,6 +144,9 @@ internal interface ILockstepCluster
     /// <summary>Samples the resource usage of each running node.</summary>
     IReadOnlyList<ResourceSample> SampleResources();
 
+    /// <summary>Finds the files that each running node has written since <see cref="StartAll"/>.</summary>
+    IReadOnlyList<WrittenFiles> FindWrittenFiles();
+
     /// <summary>Kills a removed node, and empties its disk.</summary>
     void Wipe(string node);
 
@@ -260,6 +263,9 @@ internal sealed record LockstepAbilities(
 
     /// <inheritdoc cref="NodeChecks.KeyTtlSeconds"/>
     public int? KeyTtlSeconds { get; init; }
+
+    /// <inheritdoc cref="NodeChecks.MaxClockJumpSeconds"/>
+    public int? MaxClockJumpSeconds { get; init; }
 
     /// <inheritdoc cref="NodeChecks.FailOn"/>
     public IReadOnlyCollection<string> FailOn { get; init; } = [];

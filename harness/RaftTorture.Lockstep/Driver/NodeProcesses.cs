@@ -11,6 +11,12 @@ internal sealed class NodeProcesses(Conductor c)
     /// <summary>Whether a restart loses unsynced data.</summary>
     public bool CutsPower => c.Abilities.WhyNoPowerCut is null && !c.Profile.FailsAfterPowerCut && WorstCrash >= CrashLimit.PowerCut;
 
+    /// <summary>Whether a power cut has hit data that the nodes wrote.</summary>
+    public bool HasHitData { get; private set; }
+
+    /// <summary>Why no power cut has done so, although a test asked for one; otherwise null.</summary>
+    public string? WhyPowerCutsMissed { get; private set; }
+
     public CrashLimit WorstCrash { get; set; } = CrashLimit.Any;
 
     /// <summary>The kinds of crashes and disk errors since the scenario began.</summary>
@@ -84,6 +90,8 @@ internal sealed class NodeProcesses(Conductor c)
         c.Checks.Publish(new ClusterEvent.NodeStopping(node));
         c.Supervisor.Forget(node);
         _wasLastStopPowerCut = CutsPower && tail is not null;
+        if (tail is not null && WorstCrash >= CrashLimit.PowerCut)
+            NotePowerCut();
         Crashes |= _wasLastStopPowerCut ? TriggerClass.PowerCut : TriggerClass.Restart;
         tail = WorstCrash < CrashLimit.Any && tail != PowerTail.Metadata ? PowerTail.Lost : tail;
         var how = _wasLastStopPowerCut ? "loses power" : c.Cluster.Nodes.HasEnded(node.Name) ? "is down" : "is killed";
@@ -94,6 +102,19 @@ internal sealed class NodeProcesses(Conductor c)
         foreach (var leader in c.All.Where(each => each.LastStatus.Leads))
             leader.LoseContact(node.Name); // It may wait for a while before it connects again.
         return (c.Cluster.Stop(node.Name, _wasLastStopPowerCut ? tail : null), how);
+    }
+
+    private void NotePowerCut()
+    {
+        if (!CutsPower)
+        {
+            WhyPowerCutsMissed = WorldCatalog.WithoutAdviceToOmit(c.Abilities.WhyNoPowerCut ?? "nodes do not restart after one");
+        }
+        else if (!HasHitData && !c.IsBootstrapping && c.Cluster.FindWrittenFiles() is [_, ..] files)
+        {
+            WhyPowerCutsMissed = PowerCutVerdict.WhyMissed(files);
+            HasHitData = WhyPowerCutsMissed is null;
+        }
     }
 
     private void RequireStarted(Member node, string? failure)

@@ -125,6 +125,10 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
             return (new EpisodeOutcome(run.AsRun, (failed ?? stuck).Message) { CheckOutcomes = [.. c.Checks.Outcomes] }, false);
         }
 
+        // A kill tests most of what the other activities are about, but it tears no write.
+        var noPowerCut = c.Processes.Crashes == TriggerClass.None ? null : PowerCutCheck.WaiveIfMissed(c);
+        if (noPowerCut is not null && episode.Activity.Trigger == TriggerClass.TornWrite)
+            (failed, whyFailed) = (new($"needs {noPowerCut}") { LacksPrerequisite = true }, $"needs {noPowerCut}");
         var isUsable = c.WhyInconclusive is null && c.All.All(node => node.Membership == Membership.Voter);
         if (run.States.HasCancelledRestart && !run.SkipsFinalChecks && isUsable && gap is null && !LeaderReadCheck.HasViolation(c))
         {

@@ -37,9 +37,8 @@ internal static class RecoveryActivities
         c.Elapse([leader, .. followers], elections: 0.3, () => !write.IsOpen || c.Cluster.Nodes.HeldDiskCall(node.Name) is not null);
         var flush = c.Cluster.Nodes.HeldDiskCall(node.Name) is { } call ? $" {node} is about to call {call}." : "";
         c.AddToTimeline($"{leader} receives a write to {key}, and can reach only {Member.Names(followers)}.{flush}");
-        if (!c.Processes.Stop(node, tail).IsTorn && tail is not null && c.Processes.WorstCrash == CrashLimit.Any)
-            c.Checks.Waive(Waivers.DiskFaultMissed,
-                $"a torn write needs {(c.Processes.CutsPower ? "an entry with two unsynced pages" : "a power cut")}");
+        if (!c.Processes.Stop(node, tail).IsTorn && tail is not null && c.Processes is { WorstCrash: CrashLimit.Any, CutsPower: true })
+            c.Checks.Waive(Waivers.DiskFaultMissed, "a torn write needs an entry with two unsynced pages");
 
         run.RunNodeStart(node, leader, $"{node} restarts", Resend);
         if (!write.IsOk && !run.IsInterrupted)

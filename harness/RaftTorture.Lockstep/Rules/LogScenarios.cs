@@ -246,9 +246,8 @@ internal static class LogScenarios
         var (successor, voter) = c.TryElect(victim, [third]) ? (victim, third) : (third, victim);
         c.Elect(successor, voter);
         var commits = c.TryCommit(successor, [voter]).IsOk;
-        var whyKilled = c.Abilities.WhyNoPowerCut ?? "nodes do not restart after one";
-        RequirePrerequisite(
-            c.Processes.CutsPower || !trial.TakesDecisiveAction, $"a power cut, but {WorldCatalog.WithoutAdviceToOmit(whyKilled)}");
+        if (trial.TakesDecisiveAction)
+            PowerCutCheck.Require(c);
 
         // Surviving data proves nothing by itself, because an asynchronous fsync may have finished after the acknowledgement.
         RequirePrerequisite(

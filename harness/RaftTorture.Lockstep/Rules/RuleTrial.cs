@@ -70,7 +70,7 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
         _missing ??= isSeen ? null : $"the test could not confirm that {sentence}{Conductor.Clients.LastError}";
     }
 
-    /// <summary>States that the system's design was seen to prevent the situation. The scenario still runs to its end.</summary>
+    /// <summary>States that the system or the machine was seen to prevent the situation. The scenario still runs to its end.</summary>
     /// <param name="prerequisite">What the rule needs, and what the system does instead.</param>
     public void RuleOut(string prerequisite) => _ruledOut = $"needs {prerequisite}";
 
@@ -161,6 +161,8 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
             if (!TakesDecisiveAction)
                 return new(IsSetUp: true, $"set up without {_test.Rule.DecisiveAction}");
             SetupFailedException.Require(_missing is null, _missing ?? "");
+            if (_test.Rule.RestartsNodes && PowerCutCheck.WaiveIfMissed(Conductor) is { } prerequisite)
+                RuleOut(prerequisite);
             if (_ruledOut is not null)
                 return Untestable(_ruledOut) with { IsRuledOut = true };
 
@@ -168,10 +170,8 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
             var hasControl = _controls.Count > 0 || _test.Case is null;
             SetupFailedException.Require(
                 _observations.Count > 0 && hasControl, "the test did not confirm its setup, or ran no control experiment");
-            var isKilled = _test.Rule.RestartsNodes && !Conductor.Processes.CutsPower;
-            var kill = isKilled ? ". The power cut was replaced by kill -9, which cannot expose a missing fsync" : "";
             var controls = string.Join("; ", _controls.DefaultIfEmpty("none"));
-            var evidence = $"{string.Join("; ", _observations)}. Control experiment: {controls}{kill}";
+            var evidence = $"{string.Join("; ", _observations)}. Control experiment: {controls}";
             return new(IsSetUp: true, evidence);
         }
         catch (SetupFailedException failed)

@@ -40,6 +40,9 @@ public sealed record NodeChecks
     /// <summary>How long a key lasts after it was written; null if the target file does not say that keys expire.</summary>
     public int? KeyTtlSeconds { get; init; }
 
+    /// <summary>The largest jump of all clocks that the cluster must survive; null if the target file does not say.</summary>
+    public int? MaxClockJumpSeconds { get; init; }
+
     /// <summary>Whether lockstep keeps the traffic between the nodes, so that reports can show their messages.</summary>
     public bool CapturesMessages { get; init; } = true;
 

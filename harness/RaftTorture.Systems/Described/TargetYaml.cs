@@ -24,7 +24,7 @@ internal static class TargetYaml
         "local-read", "install", "version-command", "workloads", "config-files", "faults", "checkers", "capture-messages",
         "proto", "proto-path", Functions.Delete, "detects-duplicates",
         "user", "data", "compose", "peer-separator", "max-value-bytes", "status-checks", "expected", "fail-on", "wall-clocks",
-        "disk-size-mib", "witnesses", "operations", "liveness-seconds", "stdin", "key-ttl-seconds",
+        "disk-size-mib", "witnesses", "operations", "liveness-seconds", "stdin", "key-ttl-seconds", "max-clock-jump-seconds",
     ];
 
     /// <summary>xfs needs 300 MiB, and formatting a terabyte takes too long for a test.</summary>
@@ -240,7 +240,7 @@ internal static class TargetYaml
         var status = fields.Fields("status-checks")?.Only(names);
         var isDurable = fields.Boolean("durable") ?? true;
         string[] warnings =
-            [.. Lockstep.ClusterChecks.All.Where(check => check.IsWarning).Select(check => check.Id), .. OperationVerdict.WarningIds];
+            [.. Lockstep.ClusterChecks.All.Where(check => check.NeedsFailOn).Select(check => check.Id), .. OperationVerdict.WarningIds];
         return new NodeChecks
         {
             FailOn = fields.Texts("fail-on").Except(warnings).FirstOrDefault() is { } unknown
@@ -252,6 +252,7 @@ internal static class TargetYaml
             KeyTtlSeconds = fields.Number("key-ttl-seconds") is < 1
                 ? throw fields.Refusal("key-ttl-seconds", "must be at least 1")
                 : fields.Number("key-ttl-seconds"),
+            MaxClockJumpSeconds = fields.Number("max-clock-jump-seconds"),
             CapturesMessages = fields.Boolean("capture-messages") ?? true,
             Skipped = [.. names.Where(name => !(status?.Boolean(name) ?? (isDurable || name != StatusVerdict.RisingTerms)))],
             DefaultPatterns = patterns?.Boolean("defaults") ?? true,

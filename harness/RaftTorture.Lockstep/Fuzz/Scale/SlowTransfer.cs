@@ -9,7 +9,7 @@ internal sealed class SlowTransfer(EpisodeRun run, bool isDiskSlow)
     public static readonly CheckDefinition Definition = new(
         "slow-transfer", "whether a slow transfer completes", stallTitle: "A follower never catches up while its link or disk is slow")
     {
-        IsWarning = true,
+        NeedsFailOn = true,
     };
 
     private const int StateBytes = 600_000;

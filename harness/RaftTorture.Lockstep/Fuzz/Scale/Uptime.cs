@@ -7,18 +7,19 @@ namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>The activities that age a cluster. All clocks jump ahead together, and the nodes run between two jumps.</summary>
 /// <remarks>
-/// A correct system may need to renew a lease or a token in time, or may exit when its clock jumps. A stall or an exit is therefore a
-/// finding only if the jumps were small, and the cluster has survived several of them. Otherwise it is a warning.
+/// A correct system may exit when its clock jumps, or stall because it could not renew a token in time. So an exit is a finding once the
+/// cluster has survived several equal jumps, and a stall if those were also small. Otherwise the verdict is unknown, unless the target file
+/// says which jumps the nodes must survive.
 /// </remarks>
 internal sealed partial class Uptime(EpisodeRun run)
 {
     public static readonly CheckDefinition Definition = new(
         "clock-jump", "whether the cluster survives a jump of all clocks", stallTitle: "The cluster does not survive a jump of all clocks")
     {
-        IsWarning = true,
+        NeedsFailOn = true,
     };
 
-    /// <summary>The largest step after which a failure is a finding.</summary>
+    /// <summary>The largest step after which a stall is a finding.</summary>
     public const int SmallStepSeconds = 60;
 
     /// <summary>A search ages a cluster in these steps first, and uses small ones only to confirm a failure.</summary>
@@ -35,6 +36,7 @@ internal sealed partial class Uptime(EpisodeRun run)
     private readonly Conductor _c = run.Conductor;
     private readonly long _startNs = run.Conductor.Cluster.ElapsedNs;
     private readonly KeyExpiryCheck _expiry = new(run.Conductor);
+    private readonly int _maxJumpSeconds = run.Conductor.Abilities.MaxClockJumpSeconds ?? int.MaxValue;
     private int _stepSeconds, _steps;
 
     /// <summary>The largest jump so far. It exceeds the step after a wait for a backoff.</summary>
@@ -42,10 +44,14 @@ internal sealed partial class Uptime(EpisodeRun run)
 
     private long AgeSeconds { get; set; }
 
-    private bool IsExcused => _steps > 0 && (_jumpSeconds > SmallStepSeconds || _steps <= ControlSteps);
+    private bool MayJumpsHarm => _steps > 0 && _c.Abilities.MaxClockJumpSeconds is null;
 
-    /// <summary>Whether a failure only makes the search repeat this test with small steps.</summary>
-    private bool IsFirstLook => _c.IsSearching && _stepSeconds == SearchStepSeconds;
+    private bool MayJumpExplainExit => MayJumpsHarm && (_steps <= ControlSteps || _jumpSeconds > _stepSeconds);
+
+    private bool MayJumpExplainStall => MayJumpsHarm && (_steps <= ControlSteps || _jumpSeconds > SmallStepSeconds);
+
+    /// <summary>Whether a failure makes the search repeat this test with small steps.</summary>
+    private bool IsFirstLook => _c.IsSearching && _stepSeconds == SearchStepSeconds && _c.Abilities.MaxClockJumpSeconds is null;
 
     private bool IsOutOfTime => _c.IsSearching && _c.Cluster.ElapsedNs - _startNs > SearchLimitNs;
 
@@ -139,14 +145,18 @@ internal sealed partial class Uptime(EpisodeRun run)
     private bool MayClientsBeLockedOut() => _steps > 0 && AuthenticationError().IsMatch(Clients.ErrorText(_c.Clients.LastFailed) ?? "")
         && (ClusterActions.LeaderAmong(Running) is not null || Running.All(node => _c.Cluster.AskRole(node.Name) is null));
 
-    /// <summary>Runs a script and the final checks, whose failures may be only warnings too.</summary>
+    /// <summary>Runs a script and the final checks, whose failures a jump may explain too.</summary>
     private void Run(int stepSeconds, Action script)
     {
-        (_stepSeconds, run.SkipsFinalChecks, _c.WasDisturbed) = (stepSeconds, true, true);
+        // Smaller steps than these would take too long.
+        var minSeconds = Math.Min(stepSeconds, stepSeconds == Day ? SearchStepSeconds : SmallStepSeconds);
+        if (_maxJumpSeconds < minSeconds)
+            run.GiveUp($"jumps of {minSeconds} s, but 'max-clock-jump-seconds' is {_maxJumpSeconds}");
+        (_stepSeconds, run.SkipsFinalChecks, _c.WasDisturbed) = (Math.Min(stepSeconds, _maxJumpSeconds), true, true);
         if (IsFirstLook)
             _c.KnownStalls = [AvailabilityCheck.NoLeader.Id, AvailabilityCheck.StuckLeader.Id]; // This shortens the wait for them.
         _c.Chains.Extend(run.Leader, _c.Others(run.Leader), Chains.Count);
-        _c.TryReadAll(run.Leader, _c.Others(run.Leader), [.. _c.Chains.Keys]); // After a warning, no final check reads them.
+        _c.TryReadAll(run.Leader, _c.Others(run.Leader), [.. _c.Chains.Keys]); // That shows which of them vanish later.
         _expiry.NoteWrites();
         try
         {
@@ -155,33 +165,40 @@ internal sealed partial class Uptime(EpisodeRun run)
             var gap = FinalChecks.Run(_c, isShort: true);
             RequireRunning();
             SetupFailedException.Require(gap is null, $"in the final checks, {gap}");
-            _expiry.End(Format(AgeSeconds));
             _c.Checks.Complete(Definition);
+            if (_expiry.FindLoss(Format(AgeSeconds)) is { } loss)
+            {
+                _c.Checks.ReportDoubt(Waivers.KeysMayExpire, loss);
+                run.GiveUp($"'key-ttl-seconds' in the target file: {loss}");
+            }
+
+            _c.Checks.Complete(KeyExpiryCheck.Definition);
             run.End(run.Summary ?? $"the cluster reached an age of {Format(AgeSeconds)}, in steps of {Format(_stepSeconds)}");
         }
         catch (FindingException failed) when (failed.Symptom.Harm == Harm.Stall)
         {
-            if (MayClientsBeLockedOut())
+            var hasExited = failed.Symptom == Definition.Symptoms.Single();
+            if (!hasExited && MayClientsBeLockedOut())
             {
                 _c.Checks.Waive(Waivers.ClientsLockedOut);
                 run.GiveUp($"credentials for clients that last {Format(AgeSeconds)}{_c.Clients.LastError}");
             }
 
-            if (!IsExcused)
+            if (!hasExited && !MayJumpExplainStall)
                 throw;
-            Excuse(failed.Message);
+            EndUndecided(failed.Message, hasExited);
         }
     }
 
-    private void Excuse(string failure)
+    /// <summary>Ends a test whose failure a jump may explain. Small steps can clear a stall, but the node that exited has exited.</summary>
+    private void EndUndecided(string failure, bool hasExited)
     {
         var message = $"after all clocks had advanced by {Format(AgeSeconds)}, in jumps of {Format(_jumpSeconds)}, {failure}";
         run.NeedsSmallSteps = IsFirstLook;
-        SetupFailedException.Require(!run.NeedsSmallSteps, $"{message}; small steps have not confirmed that");
-        _c.Checks.Report(Definition, message);
-        if (_jumpSeconds <= SmallStepSeconds)
-            run.GiveUp($"nodes that survive a jump of their clocks by {Format(_stepSeconds)}");
-        run.End($"the cluster failed at an age of {Format(AgeSeconds)}, after jumps of {Format(_jumpSeconds)}");
+        if (hasExited || !IsFirstLook)
+            _c.Checks.ReportDoubt(Waivers.ClockJump, message);
+        SetupFailedException.Require(!IsFirstLook, $"{message}; small steps have not confirmed that");
+        run.GiveUp($"'max-clock-jump-seconds' in the target file: {message}");
     }
 
     /// <summary>Ages the running nodes. They must accept a write whenever their age has doubled, and are idle in between.</summary>
@@ -250,9 +267,9 @@ internal sealed partial class Uptime(EpisodeRun run)
         {
             // A new leader may cure a stuck follower. If the old one could reach it, no backoff explains that.
             var needsSameLeader = wasBehind && leader is not null && SendsHeartbeats(leader, node);
-            for (long seconds = SmallStepSeconds; AgeSeconds < endSeconds && !HasCaughtUp(); seconds *= 2)
+            for (long seconds = SmallStepSeconds; AgeSeconds < endSeconds && !HasCaughtUp(); seconds = Math.Min(2 * seconds, Day))
             {
-                Step(seconds);
+                Step(Math.Min(seconds, _maxJumpSeconds));
                 _c.Elapse(Running, 2 * LongestTimeout, HasCaughtUp);
                 if (needsSameLeader && !(leader!.Leads && leader.Term == term))
                     return false;
@@ -312,12 +329,12 @@ internal sealed partial class Uptime(EpisodeRun run)
     private void AllowExits()
     {
         foreach (var node in _c.Others())
-            _c.Cluster.AllowExit(node.Name, IsExcused);
+            _c.Cluster.AllowExit(node.Name, MayJumpExplainExit);
     }
 
     private void RequireRunning()
     {
-        if (IsExcused && _c.Others().FirstOrDefault(_c.Processes.HasExited) is { } node)
+        if (MayJumpExplainExit && _c.Others().FirstOrDefault(_c.Processes.HasExited) is { } node)
             throw new FindingException(Definition.Symptoms.Single(), $"{node} exited");
     }
 

@@ -82,6 +82,7 @@ stdin: empty
 operations: {stop-signal: SIGINT, stop-timeout-seconds: 30, downgrade: true}
 wall-clocks: synchronized
 key-ttl-seconds: 86400
+max-clock-jump-seconds: 1800
 disk-size-mib: 1024
 liveness-seconds: 60
 expected: {findings: {durable-vote: ticket 17}, gaps: {old-vote: pre-votes}}

@@ -1,0 +1,33 @@
+using RaftTorture.Scenarios.Faults;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>Records that a test has ended after a power cut which hit the nodes' data. The history shows what that has lost.</summary>
+internal sealed class PowerCutCheck(Conductor c) : IClusterCheck
+{
+    public static readonly CheckDefinition Definition =
+        new(PowerCutVerdict.Name, PowerCutVerdict.Question) { Create = c => new PowerCutCheck(c) };
+
+    /// <summary>Abandons the check if the power cuts so far were replaced by kills, or have missed the data.</summary>
+    /// <returns>The missing prerequisite, worded to follow "needs"; null if there is none.</returns>
+    public static string? WaiveIfMissed(Conductor c)
+    {
+        if (c.Processes.WhyPowerCutsMissed is not { } why)
+            return null;
+        c.Checks.Waive(Waivers.NoPowerCut, why);
+        return $"a power cut, but {why}";
+    }
+
+    /// <exception cref="SetupFailedException">The power cuts so far were replaced by kills, or have missed the data.</exception>
+    public static void Require(Conductor c)
+    {
+        if (WaiveIfMissed(c) is { } prerequisite)
+            SetupFailedException.RequirePrerequisite(false, prerequisite);
+    }
+
+    public void Observe(ClusterEvent clusterEvent)
+    {
+        if (clusterEvent is ClusterEvent.StateVerified && c.Processes.HasHitData)
+            c.Checks.Complete(Definition);
+    }
+}

@@ -1,0 +1,38 @@
+using System.Collections.Immutable;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Scenarios.Faults;
+
+/// <summary>Decides whether power cuts test durability. They do only if they hit the data that the nodes write.</summary>
+internal static class PowerCutVerdict
+{
+    /// <summary>The name of the part of a verdict, of the lockstep check, and of the gap that accepts either.</summary>
+    public const string Name = "power-cuts";
+
+    public const string Question = "whether acknowledged data survive a power cut";
+
+    /// <summary>Explains why a power cut would miss the nodes' data; null if it hits them, or if no node was running.</summary>
+    /// <remarks>One node with data is enough, because a witness or a new member may have none.</remarks>
+    public static string? WhyMissed(IReadOnlyList<WrittenFiles> nodes)
+    {
+        var hasData = nodes.Count == 0 || nodes.Any(node => node.HasData);
+        var elsewhere = nodes.SelectMany(node => node.Elsewhere).Where(path => !hasData || !MayBeOutput(path)).Distinct().ToList();
+        if (hasData && elsewhere is [])
+            return null;
+        var files = elsewhere is [] ? "nothing to" : $"{string.Join(", ", elsewhere.Take(3))}, outside";
+        return $"the nodes write {files} the disk that loses power: keep their log, term and vote in {{data}}";
+    }
+
+    /// <param name="why">Why there was no power cut, or why it missed the data.</param>
+    public static Verdict NotTested(string why) =>
+        new(Name, Validity.Unknown, $"it was not tested {Question}, because {WorldCatalog.WithoutAdviceToOmit(why)}");
+
+    /// <summary>Whether a name suggests a debug log. A Raft log may have such a name too, so it counts only beside other data.</summary>
+    private static bool MayBeOutput(string path) => Path.GetExtension(path) is ".log" or ".out" or ".err" or ".txt" or ".pid" or ".lock";
+}
+
+/// <summary>The files that a node has written since its cluster was ready.</summary>
+/// <param name="HasData">Whether any is in its data directory.</param>
+/// <param name="Elsewhere">The paths of the others.</param>
+internal sealed record WrittenFiles(bool HasData, ImmutableArray<string> Elsewhere);
