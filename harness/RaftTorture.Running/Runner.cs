@@ -48,6 +48,7 @@ internal sealed class Runner : IDisposable
     private readonly Lazy<ScheduleRun> _schedule;
     private ReplicaCheck? _replicas;
     private IReadOnlyList<StateDigest> _initialDigests = [];
+    private Verdict? _powerCuts;
     private long _statusDueNs = StatusIntervalNs;
     private IReadOnlyList<CommittedLog> _logs = [];
 
@@ -95,7 +96,7 @@ internal sealed class Runner : IDisposable
     public static async Task<RunEvidence> RunAsync(
         Plan plan, ICluster cluster, Workload workload, IGeneratedSchedule schedule, RunJournal journal, CancellationToken interrupt)
     {
-        await using var watch = OperationTest.Find(plan.Operation) is { OnlyWarns: true } ? null : ViolationWatch.Of(plan, workload);
+        await using var watch = OperationTest.Find(plan.Operation) is { DisplacesNode: true } ? null : ViolationWatch.Of(plan, workload);
         await using var recorder = new HistoryRecorder(journal.Directory.History, journal.Clock, watch is null ? null : watch.Recorded);
         using var runner = new Runner(
             plan, cluster, recorder, journal, watch, new(() => schedule.Start(workload, TraitsOf(plan, cluster, journal.Directory))));
@@ -106,6 +107,7 @@ internal sealed class Runner : IDisposable
         [
             ProcessesVerdict.Of(runner.Exits(), journal.Clock.StartNs),
             runner._schedule.Value.ScriptResult(),
+            runner._powerCuts,
             runner.Progress(isComplete: liveness is not null),
             liveness ?? runner._stall,
             runner._replicas?.Verdict is { } replicas && (liveness is not null || replicas.Validity == Validity.Invalid) ? replicas : null,
@@ -127,7 +129,7 @@ internal sealed class Runner : IDisposable
         _giveUp.Dispose();
     }
 
-    private bool SkipsFinalChecks => OperationVerdict.SkipsFinalChecks(_plan, _schedule.Value.ScriptResult());
+    private bool SkipsFinalChecks => OperationVerdict.SkipsFinalChecks(_schedule.Value.ScriptResult());
 
     private static ClusterTraits TraitsOf(Plan plan, ICluster cluster, RunDirectory directory) =>
         new(cluster.TellsStatus || cluster.InfersLeader, cluster.Voters)
@@ -150,6 +152,7 @@ internal sealed class Runner : IDisposable
         _cluster.LogTo(_journal.Log);
         if (!await IsUpAsync(interrupt))
             return null;
+        var readyNs = _clock.NowNs;
         _journal.NoticeNew(_cluster.Notices);
         _initialDigests = _schedule.Value.Exam is null ? [] : await _cluster.ReadDigestsAsync(CancellationToken.None);
         using var stopWatch = new CancellationTokenSource();
@@ -166,6 +169,7 @@ internal sealed class Runner : IDisposable
             await FinalReadsAsync(interpreter, workload, cut.Token);
             await ReadAgainAsync(interpreter, workload, interrupt);
             _logs = await CommittedLogReader.ReadAsync(_cluster, interrupt);
+            _powerCuts = cut.IsCancellationRequested ? null : await CheckPowerCutsAsync(readyNs);
         }
         finally
         {
@@ -177,6 +181,16 @@ internal sealed class Runner : IDisposable
         if (_watch?.Finding is { } finding)
             _journal.Notice($"stopped at the first violation: {finding.Summary}");
         return cut.IsCancellationRequested || SkipsFinalChecks ? null : Liveness();
+    }
+
+    /// <summary>Returns an unknown verdict if the run was meant to test durability, but no power cut has hit the nodes' data.</summary>
+    private async Task<Verdict?> CheckPowerCutsAsync(long readyNs)
+    {
+        if (_plan.Operation != OperationTest.SingleNode.Name && _nemesis.Receipts.All(receipt => receipt.Kind != FaultKind.Power))
+            return null;
+        var files = await _cluster.FindWrittenFilesAsync(TimeSpan.FromMicroseconds((_clock.NowNs - readyNs) / 1000), _giveUp.Token);
+        var why = _cluster.WhyUnsupported(FaultKind.Power) ?? PowerCutVerdict.WhyMissed(files);
+        return why is null ? null : PowerCutVerdict.NotTested(why);
     }
 
     /// <summary>What makes the run invalid already, apart from its history; null if nothing does. Called from another thread.</summary>
@@ -199,12 +213,13 @@ internal sealed class Runner : IDisposable
     private bool MustStart(string node) => NodeTargets.Members(_plan.Nodes, _nemesis.View).Contains(node);
 
     /// <summary>
-    /// A node that crashes while it starts is among the cluster's exits already. One that was removed from the cluster may refuse to start.
+    /// A node that crashes while it starts is among the cluster's exits already. One that was removed, wiped or moved may refuse to run.
     /// </summary>
     private NodeExit[] Exits()
     {
         var exits = _cluster.UnexpectedExits;
-        return [.. exits, .. _nemesis.FailedStarts.Where(failed => MustStart(failed.Node) && exits.All(exit => exit.Node != failed.Node))];
+        var failedStarts = _nemesis.FailedStarts.Where(failed => MustStart(failed.Node) && exits.All(exit => exit.Node != failed.Node));
+        return [.. exits.Concat(failedStarts).Where(exit => !OperationVerdict.IsRefusal(exit, _clock.StartNs, _nemesis.Receipts))];
     }
 
     /// <summary>A missing machine explains any outage, so only crashes and violations of the history still count.</summary>

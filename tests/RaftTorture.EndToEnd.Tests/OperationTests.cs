@@ -55,7 +55,7 @@ public class OperationTests : SweepFixture
         return AssertAsync($"{With(system, "environment: {VERSION: '{version:1}'}")}@1,2", "upgrade", expected);
     }
 
-    [TestCase("", "warning empty-disk")]
+    [TestCase("", "symptom own-cluster")]
     [TestCase("after-start: {first: ['true']}", "")]
     public Task The_first_node_must_not_found_a_second_cluster_and_is_not_wiped_if_a_command_creates_it(string field, string expected)
     {
@@ -113,7 +113,7 @@ public class OperationTests : SweepFixture
     }
 
     [TestCase(Reject, "", "")]
-    [TestCase($"self.match[peer] > 20 and os.abort(); {Reject}", "", "warning empty-disk")]
+    [TestCase($"self.match[peer] > 20 and os.abort(); {Reject}", "", "processes")]
     [TestCase(TrustsMatch, "", "warning empty-disk")]
     [TestCase(TrustsMatch, "fail-on: [empty-disk]", "symptom no-catch-up")]
     public Task A_leader_must_survive_a_wiped_follower_and_bring_it_up_to_date(string onReject, string field, string expected) =>
@@ -137,12 +137,22 @@ public class OperationTests : SweepFixture
         TinyRaft((Append, $"{Append}\n        len(self.disk.log) == 1 and ask['commit'] > 20 and os.abort()")), "empty-disk", "");
 
     [Test]
+    public Task A_wiped_follower_must_not_serve_reads_from_its_empty_state()
+    {
+        const string local = "if command[\"do\"] == \"read\" and self.reads == \"local\":";
+        var system = TinyRaft(
+            (Append, $"{Append}\n        self.is_empty = getattr(self, 'is_empty', len(self.disk.log) == 1 and ask['commit'] > 20)"),
+            (local, $"if getattr(self, 'is_empty', False) and command['do'] == 'read': return 404, '', None\n            {local}"));
+        return AssertAsync(system, "empty-disk", "linearizable");
+    }
+
+    [Test]
     public Task The_empty_disk_test_is_unknown_if_the_node_keeps_its_data_outside_the_wiped_directory() =>
         AssertAsync(Edit(TinyRaft(), "--data, \"{data}\"", "--data, \"{data}-elsewhere\""), "empty-disk", "unknown");
 
     [TestCase("", "")]
     [TestCase("socket.getaddrinfo = functools.cache(socket.getaddrinfo); ", "warning new-address")]
-    [TestCase("list(map(socket.gethostbyname, peers)); ", "warning new-address")]
+    [TestCase("list(map(socket.gethostbyname, peers)); ", "processes")]
     public Task Nodes_must_resolve_a_name_again_and_start_while_it_does_not_resolve(string atStart, string expected) =>
         AssertAsync(ByName(TinyRaft(("Handler.node = ", $"import functools, socket; {atStart}Handler.node = "))), "new-address", expected);
 
@@ -152,6 +162,14 @@ public class OperationTests : SweepFixture
     {
         Need.LoopDisks();
         return AssertAsync(TinyRaft(("Handler.node = ", $"{atStart}Handler.node = ")), "single-node", expected);
+    }
+
+    [Test]
+    public Task A_single_node_is_not_tested_if_the_power_cut_misses_its_data()
+    {
+        Need.LoopDisks();
+        var system = TinyRaft(AtStart("os.fsync = id"));
+        return AssertAsync(Edit(system, "--data, \"{data}\"", "--data, \"{shared}/{node}\""), "single-node", "unknown");
     }
 
     [Test]

@@ -44,10 +44,10 @@ internal static class RunVerdict
         string? traceFile = null,
         IEnumerable<IChecker>? custom = null)
     {
-        var (history, limits) = (OperationVerdict.BeforeWipe(evidence.History, evidence.Receipts), Limits(plan));
+        var (history, limits) = (evidence.History, Limits(plan));
         var seen = FailureRuleExplanation.Add(workload.Check(history, limits), plan, directory);
         var checks = directory.ReadChecks();
-        var logHint = evidence.Logs.Count > 0 && history == evidence.History ? LogHint.Of(evidence.Logs, history, seen) : null;
+        var logHint = evidence.Logs.Count > 0 ? LogHint.Of(evidence.Logs, history, seen) : null;
         var mustAgree = checks?.Skipped.Contains(StatusVerdict.SameLog) != true;
         seen = logHint?.Seen ?? seen;
         // In lockstep most operations are meant to fail, and the situation part says whether the test reached its end.
@@ -63,15 +63,15 @@ internal static class RunVerdict
             OperationVerdict.CheckShutdowns(evidence.Receipts, checks ?? new()),
             .. evidence.Witnessed.Select(part => ReplicaCheck.WithViolation(part, seen, history))
                 .Select(part => RepeatedError.AddTo(part, plan.Nodes, NodeLogs.Read(directory, plan.Nodes, checks?.ClockStartNs ?? 0))),
-            .. lost?.Checker == RunEvidence.Store ? [] : CheckNodes(plan, checks, directory), // Their data may be on the full disk.
+            .. lost?.Checker == RunEvidence.Store ? [] : CheckNodes(plan, checks, directory, evidence), // The full disk may be theirs.
             checks is null ? null : StatusVerdict.Check(checks, directory.ReadStatuses(), history, evidence.Receipts),
             logHint is { HasDiverged: true } && mustAgree ? logHint.Log with { Validity = Validity.Invalid } : logHint?.Log,
-            TraceVerdictBuilder.Check(plan, directory, traceFile),
+            evidence.Receipts.Any(receipt => receipt.IsWipe()) ? null : TraceVerdictBuilder.Check(plan, directory, traceFile),
         ];
         var own = (custom ?? []).Select(checker => CheckCustom(checker, history, limits));
         var verdict = Compose(OperationVerdict.Excuse(plan, [.. parts.OfType<Verdict>(), .. own], evidence.Receipts, checks ?? new()));
         var script = evidence.Witnessed.FirstOrDefault(part => part.Checker == OperationVerdict.Name);
-        if (OperationVerdict.SkipsFinalChecks(plan, script) || OperationVerdict.WarningsOf(verdict).Any(each => each.Id == plan.Operation))
+        if (OperationVerdict.SkipsFinalChecks(script))
             return verdict;
         if (isTrial && verdict.Parts.Any(part => part.Checker == RuleOutcome.Situation))
             return verdict;
@@ -140,9 +140,9 @@ internal static class RunVerdict
         checker.Check(history, limits).UnknownIfUntested() with { Checker = $"{CustomPrefix}{checker.Name}" };
 
     /// <summary>The verdicts on the nodes' own logs and on their resources.</summary>
-    private static Verdict?[] CheckNodes(Plan plan, NodeChecks? checks, RunDirectory directory) => checks is null ? [] :
+    private static Verdict?[] CheckNodes(Plan plan, NodeChecks? checks, RunDirectory directory, RunEvidence run) => checks is null ? [] :
     [
-        LogsVerdict.Check(checks, NodeLogs.Read(directory, plan.Nodes, checks.ClockStartNs)),
+        LogsVerdict.Check(checks, OperationVerdict.ExcuseRefusals(NodeLogs.Read(directory, plan.Nodes, checks.ClockStartNs), run.Receipts)),
         plan.Traits().IsStepped ? null : ResourcesVerdict.Check(checks.Bounds, plan.Nodes, directory.ReadResources()),
     ];
 
@@ -173,7 +173,7 @@ internal static class RunVerdict
                 : StatusVerdict.WhyNone(directory.ReadChecks() ?? new NodeChecks(), directory.ReadStatuses(), evidence.Receipts)),
             (LogsVerdict.Name, directory.ReadChecks() is { DefaultPatterns: true } ? "no node logged anything" : null),
             (TraceVerdictBuilder.Checker, traceFile is not null || TraceVerdictBuilder.IsAskedFor(plan)
-                ? "nodes keep damaged files"
+                ? "nodes keep damaged files, or lose their disks"
                 : null),
         ];
     }
@@ -205,6 +205,7 @@ internal static class RunVerdict
         .. earlier.Parts.Where(part => part.Checker is ProcessesVerdict.Name or LivenessVerdict.ProgressName or LivenessVerdict.Name
             or ReplicaCheck.Name or StreamingCheckers.VerdictName or MessageNetwork.VerdictName or RunEvidence.Hosts or RunEvidence.Store
             or RunEvidence.Description or RuleOutcome.Situation or RuleOutcome.Elections or RuleOutcome.Restart or OperationVerdict.Name
+            or PowerCutVerdict.Name
             || (part.Checker == ResourcesVerdict.Name && RuleOutcome.SituationOf(earlier) is not null)
             || part.Checker.StartsWith(CustomPrefix, StringComparison.Ordinal)),
     ];

@@ -44,6 +44,7 @@ public static class Symptoms
         OperationVerdict.NoWrites,
         OperationVerdict.NoCatchUp,
         OperationVerdict.NotReady,
+        OperationVerdict.NotRunning,
         OperationVerdict.OwnCluster,
         OperationVerdict.NoExit,
 

@@ -63,6 +63,9 @@ public sealed record Receipt(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? StopLimits { get; init; }
 
+    /// <summary>Whether it has emptied the disk of a node that stays a member.</summary>
+    internal bool IsWipe() => this is { Kind: FaultKind.Kill, F: Fault.Wipe.Name };
+
     /// <summary>Whether the fault ends by itself, so that there is nothing to heal.</summary>
     public bool IsMomentary() => Kind.IsMomentary() || this is { Kind: FaultKind.Custom, IsHeal: false, HealedBy: null };
 }

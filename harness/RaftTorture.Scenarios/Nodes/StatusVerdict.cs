@@ -99,9 +99,10 @@ public static class StatusVerdict
 
     /// <summary>The first fault that may destroy a node's data, including its term and its vote.</summary>
     private static Receipt? FirstLossOfData(IReadOnlyList<Receipt> receipts) =>
-        receipts.FirstOrDefault(receipt => receipt.Kind is FaultKind.Corruption or FaultKind.Membership or FaultKind.Custom);
+        receipts.FirstOrDefault(each => each.Kind is FaultKind.Corruption or FaultKind.Membership or FaultKind.Custom || each.IsWipe());
 
-    private static string Describe(Receipt loss) => $"the first {loss.Kind.Word()} fault, which may erase a node's term and vote";
+    private static string Describe(Receipt loss) =>
+        $"the first {(loss.IsWipe() ? loss.F : loss.Kind.Word())} fault, which may erase a node's term and vote";
 
     private static StatusConflict? TwoLeaders(List<StatusSpan> leaders)
     {

@@ -62,24 +62,26 @@ internal static class OperationScripts
     {
         yield return steps.WriteAndSnapshot();
         var outcomes = new List<string>();
+        var hasRefusal = false;
         Fault.Wipe? wipe = null;
         foreach (var state in (string[])["a busy", "an idle"])
         {
             yield return steps.AwaitLeader();
 
-            // If the node has refused to start, wiping another one would leave no majority.
-            wipe = wipe is not null && steps.IsDown(wipe.Node) ? wipe : new(steps.Follower());
+            // The wiped node may be down or have no vote yet, so wiping another one could leave no majority.
+            wipe = wipe is not null && !steps.Leads(wipe.Node) ? wipe : new(steps.Follower());
             var node = wipe.Node;
             var when = $"after the disk of {node} was emptied in {state} cluster";
-            if (outcomes is not [])
-                yield return steps.PauseLoad();
             var applied = steps.IsDown(node) ? steps.Replicas.Remove(node).Min(steps.AppliedBy) : steps.AppliedBy(node);
-            steps.MayExit = node;
-            yield return steps.Restart(wipe, when);
+            yield return steps.Wipe(wipe);
+            if (outcomes is [])
+                steps.ResumeLoad();
+            yield return steps.Start(wipe, when);
             yield return steps.AwaitApplied(node, applied, when);
             steps.ResumeLoad();
             yield return steps.AwaitCatchUp(node, when);
             yield return steps.AwaitWrites(when);
+            hasRefusal |= steps.IsDown(node);
             outcomes.Add(steps.IsDown(node) ? $"{node} exited in {state} cluster"
                 : steps.ReportsApplied || outcomes is [] ? $"{node} caught up in {state} cluster"
                 : $"{node} caught up when {state} cluster got writes again");
@@ -88,15 +90,21 @@ internal static class OperationScripts
         var summary = $"with an empty disk, {string.Join(", and ", outcomes)}; the other nodes kept accepting writes";
         if (steps.CanStartAlone)
         {
-            var (founder, hasMajority) = (steps.Nodes[0], !steps.IsDown(wipe!.Node));
-            var when = $"after the disk of {founder} was emptied";
-            yield return steps.WipeAndStartAlone(founder, when);
+            var (founder, hasMajority) = (new Fault.Wipe(steps.Nodes[0]), false);
+            var when = $"after the disk of {founder.Node} was emptied";
+            yield return steps.Wipe(founder);
+
+            // The others have no majority if the node that was wiped before is down, or has returned without a vote.
+            if (!steps.IsDown(wipe!.Node))
+                yield return steps.TryWrites(succeeds => hasMajority = succeeds);
+            yield return steps.StartAlone(founder, when);
             if (hasMajority)
-                yield return steps.AwaitCatchUp(founder, when);
-            summary += $"; {founder} founded no second cluster";
+                yield return steps.AwaitCatchUp(founder.Node, when);
+            hasRefusal |= !hasMajority || steps.IsDown(founder.Node);
+            summary += $"; {founder.Node} founded no second cluster";
         }
 
-        steps.Pass(summary);
+        steps.Pass(summary, hasRefusal);
     }
 
     private static IEnumerable<Move> NewAddress(OperationSteps steps)
@@ -108,6 +116,7 @@ internal static class OperationScripts
         yield return steps.Restart(new Fault.Kill([restarted]), whileAway);
         yield return steps.AwaitWrites(whileAway);
         steps.ExtendDeadlines(ResolverCacheNs);
+        steps.Moved = moved;
         yield return steps.Start(move, "at a new address");
         yield return steps.AwaitRejoin(moved, afterReturn);
 

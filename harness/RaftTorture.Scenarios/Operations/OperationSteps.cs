@@ -30,8 +30,11 @@ internal sealed class OperationSteps(Scene scene)
     /// <summary>The part of the run's verdict that the script decides; null until it has ended.</summary>
     public Verdict? Result { get; private set; }
 
-    /// <summary>The node that may refuse to run; null if all must run.</summary>
+    /// <summary>The wiped node, which may exit without ending the script; null if there is none.</summary>
     public string? MayExit { get; set; }
+
+    /// <summary>The node that has a new address; null if there is none.</summary>
+    public string? Moved { get; set; }
 
     /// <summary>Whether <see cref="WritePastSnapshot"/> has ended without seeing a snapshot.</summary>
     public bool HasMissedSnapshot { get; private set; }
@@ -74,9 +77,13 @@ internal sealed class OperationSteps(Scene scene)
             moves.SelectMany(move => move is Move.Call call ? Flatten(call.Moves) : [move]);
     }
 
-    public void Pass(string summary) => Result ??= new(OperationVerdict.Name, Validity.Valid, summary);
+    /// <param name="hasRefusal">Whether a wiped node has exited, so that the cluster is not complete for the final checks.</param>
+    public void Pass(string summary, bool hasRefusal = false) =>
+        Result ??= new(OperationVerdict.Name, Validity.Valid, summary) { Facts = hasRefusal ? [OperationVerdict.Refusal] : [] };
 
     public bool IsDown(string node) => scene.View.Down.Contains(node);
+
+    public bool Leads(string node) => scene.View.Leader == node;
 
     public long? AppliedBy(string node) => ProgressOf(node)?.Applied;
 
@@ -118,8 +125,15 @@ internal sealed class OperationSteps(Scene scene)
     /// <summary>Shuts nodes down and starts them again. Writes and reads are open at one of them when it gets the signal.</summary>
     public Move RestartGracefully(ImmutableArray<string> nodes) => new Move.Call(RestartGracefullyMoves(nodes));
 
-    /// <summary>Wipes a node, and starts it while all others are paused. It fails if the node then acknowledges a write.</summary>
-    public Move WipeAndStartAlone(string node, string when) => new Move.Call(WipeAndStartAloneMoves(new(node), when));
+    /// <summary>Pauses the load, and wipes a node once the logs of the others are equal.</summary>
+    /// <remarks>The wiped node could otherwise elect one that lacks a committed entry, which no Raft survives.</remarks>
+    public Move Wipe(Fault.Wipe wipe) => new Move.Call(WipeMoves(wipe));
+
+    /// <summary>Starts a wiped node while all others are paused. It fails if the node then acknowledges a write.</summary>
+    public Move StartAlone(Fault.Wipe wipe, string when) => new Move.Call(StartAloneMoves(wipe, when));
+
+    /// <summary>Waits for a write, but only reports whether there was one.</summary>
+    public Move TryWrites(Action<bool> report) => new Move.Call(TryWritesMoves(report));
 
     public Move AwaitLeader() => new Move.Call(AwaitLeaderMoves());
 
@@ -149,11 +163,14 @@ internal sealed class OperationSteps(Scene scene)
     private void GiveUp(string why) => Result ??= new(OperationVerdict.Name, Validity.Unknown, why);
 
     /// <summary>Fails the test. If the cluster was already unhealthy before the operation, the result is unknown instead.</summary>
-    private void Fail(Symptom symptom, string summary)
+    /// <param name="node">The only node that has failed, or null. If it was wiped or moved, the failure is a refusal to run.</param>
+    private void Fail(Symptom symptom, string summary, string? node = null)
     {
         if (!_hasBegun)
             GiveUp(summary);
-        Result ??= symptom.ToVerdict(summary);
+        var failure = symptom.ToVerdict(summary);
+        var isRefusal = node is not null && (node == MayExit || node == Moved);
+        Result ??= isRefusal ? failure with { Facts = [.. failure.Facts, OperationVerdict.Refusal] } : failure;
     }
 
     /// <summary>Waits for a condition. A crash ends the script, and the check of the processes then reports it.</summary>
@@ -161,7 +178,9 @@ internal sealed class OperationSteps(Scene scene)
     {
         var limitNs = LimitNs;
         yield return new Move.Wait(() => condition() || CrashedNode is not null, limitNs);
-        if (CrashedNode is { } node)
+        if (CrashedNode is { } moved && moved == Moved)
+            Fail(OperationVerdict.NotRunning, $"{moved} exited at a new address", moved);
+        else if (CrashedNode is { } node)
             GiveUp($"{node} exited before the script had ended");
         else if (!condition())
             timedOut($"{limitNs / SecondNs} s");
@@ -186,6 +205,8 @@ internal sealed class OperationSteps(Scene scene)
 
     private IEnumerable<Move> StartMoves(Fault stop, string when)
     {
+        var node = stop.Holds is [var only] ? only : null;
+
         // A start may fail once because its port is still in use. The second attempt also doubles the wait for a slow node.
         for (var attempt = 1; attempt <= StartAttempts; attempt++)
         {
@@ -195,11 +216,14 @@ internal sealed class OperationSteps(Scene scene)
             if (scene.View.LastReceipt!.Confirmed || stop.Holds.Any(HasRefused))
                 yield break;
             if (attempt > 1 && scene.View.HasSlowStart && !stop.Holds.Any(IsDown))
-                Fail(OperationVerdict.NotReady, $"a node did not become ready {when}: {scene.View.LastReceipt.Evidence}");
+                Fail(OperationVerdict.NotReady, $"a node did not become ready {when}: {scene.View.LastReceipt.Evidence}", node);
             yield return new Move.Wait(() => false, SecondNs);
         }
 
-        GiveUp($"a node did not start {when}: {scene.View.LastReceipt!.Evidence}");
+        var failure = $"a node did not start {when}: {scene.View.LastReceipt!.Evidence}";
+        if (node is not null && node == Moved)
+            Fail(OperationVerdict.NotRunning, failure, node);
+        GiveUp(failure);
     }
 
     private IEnumerable<Move> RestartGracefullyMoves(ImmutableArray<string> nodes)
@@ -212,12 +236,28 @@ internal sealed class OperationSteps(Scene scene)
         yield return Start(shutdown, "with its own data");
     }
 
-    private IEnumerable<Move> WipeAndStartAloneMoves(Fault.Wipe wipe, string when)
+    private IEnumerable<Move> WipeMoves(Fault.Wipe wipe)
     {
-        // All logs must be equal. Otherwise the wiped node could elect one that lacks a committed entry, which no Raft survives.
         yield return PauseLoad();
-        var node = MayExit = wipe.Node;
+        var index = Nodes.Max(AppliedBy);
+        var others = Replicas.Where(node => node != wipe.Node && !IsDown(node));
+        yield return new Move.Wait(() => !others.Any(node => AppliedBy(node) < index), SecondNs);
+        MayExit = wipe.Node;
         yield return Apply(wipe);
+    }
+
+    private IEnumerable<Move> TryWritesMoves(Action<bool> report)
+    {
+        var sinceNs = scene.NowNs;
+        ResumeLoad();
+        yield return new Move.Wait(() => scene.Load.WasServed(scene.Up, sinceNs), LimitNs);
+        report(scene.Load.WasServed(scene.Up, sinceNs));
+    }
+
+    private IEnumerable<Move> StartAloneMoves(Fault.Wipe wipe, string when)
+    {
+        var node = wipe.Node;
+        yield return PauseLoad();
         var others = new Fault.Pause(Nodes.Remove(node));
         yield return Apply(others);
         var (before, sinceNs) = (scene.View.LastReceipt, scene.NowNs);
@@ -247,7 +287,7 @@ internal sealed class OperationSteps(Scene scene)
         yield return new Move.Call(Await(IsDone, time =>
         {
             if (scene.Load.WhyRefused(others, lateNs) is { } error)
-                Fail(symptom, $"{failure}; after {time}, the last error was: {LivenessVerdict.Shortened(error)}");
+                Fail(symptom, $"{failure}; after {time}, the last error was: {LivenessVerdict.Shortened(error)}", needed);
             GiveUp($"{failure}, but too few writes were sent: increase --rate");
         }));
 
@@ -270,10 +310,10 @@ internal sealed class OperationSteps(Scene scene)
         {
             if (NeedsOtherProof())
                 return;
-            var state = Applied() is not { } applied ? "it had reported no applied index"
-                : applied < index ? $"it had applied {applied} of {index} entries"
-                : $"{string.Join(" and ", scene.View.Primaries)} each claimed to lead";
-            Fail(OperationVerdict.NoCatchUp, $"{node} did not catch up within {time} {when}: {state}");
+            if (HasOwnCluster())
+                Fail(OperationVerdict.OwnCluster, $"{string.Join(" and ", scene.View.Primaries)} each claimed to lead, {time} {when}");
+            var state = Applied() is { } applied ? $"it had applied {applied} of {index} entries" : "it had reported no applied index";
+            Fail(OperationVerdict.NoCatchUp, $"{node} did not catch up within {time} {when}: {state}", node);
         }));
         if (NeedsOtherProof())
             yield return RequireInQuorum(node, LeaderLast().Last(peer => peer != node), when);
@@ -281,7 +321,7 @@ internal sealed class OperationSteps(Scene scene)
         // A new version may only have changed its status page.
         bool NeedsOtherProof() => Applied() is null && _hasBegun && node != MayExit;
 
-        bool HasOwnCluster() => node == MayExit && scene.View.Primaries.Length > 1;
+        bool HasOwnCluster() => node == MayExit && scene.View.Primaries.Length > 1 && scene.View.Primaries.Contains(node);
 
         // An earlier status may have come from the node's previous process.
         long? Applied() => ProgressOf(node) is { } progress && progress.AskedNs > sinceNs ? progress.Applied : null;

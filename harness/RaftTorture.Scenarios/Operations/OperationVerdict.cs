@@ -1,10 +1,7 @@
-using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Scenarios.Operations;
 
@@ -19,24 +16,37 @@ internal static class OperationVerdict
 
     private const string WarningFact = "warning", WarningLabel = "warning: ";
 
+    /// <summary>Marks the result of a script in which a wiped or moved node did not run, or did not catch up.</summary>
+    public static readonly KeyValuePair<string, string> Refusal = new("a node refused to run", "yes");
+
     public static readonly Symptom
         NoWrites = Stall("no-writes", "Cluster stops accepting writes"),
         NoCatchUp = Stall("no-catch-up", "Node does not catch up"),
         NotReady = Stall("no-restart-hangs", "Restarted node does not become ready"),
+        NotRunning = Stall("not-running", "Moved node does not run"),
         OwnCluster = new("own-cluster", "Node with an empty disk founds a second cluster", Harm.TwoLeaders, Name, "own-cluster"),
         NoExit = Stall(SlowShutdown, "Node does not shut down in time", part: SlowShutdown);
 
     /// <summary>The warnings that <c>fail-on</c> can turn into failures.</summary>
-    public static IEnumerable<string> WarningIds => [SlowShutdown, .. OperationTest.All.Where(e => e.OnlyWarns).Select(e => e.Name)];
+    public static IEnumerable<string> WarningIds =>
+        [SlowShutdown, .. OperationTest.All.Where(e => e.DisplacesNode).Select(e => e.Name)];
 
     /// <summary>Whether the run ends with its script. Waiting for recovery would only repeat a failure that the script has seen.</summary>
     /// <param name="script">The result of the script; null if the run has none.</param>
-    public static bool SkipsFinalChecks(Plan plan, Verdict? script) =>
-        script is not null && (script.Validity != Validity.Valid || plan.Operation == OperationTest.EmptyDisk.Name);
+    public static bool SkipsFinalChecks(Verdict? script) =>
+        script is not null && (script.Validity != Validity.Valid || script.Facts.Contains(Refusal));
 
-    /// <summary>Returns the part of a history that must be consistent. Raft promises nothing once a node has lost its disk.</summary>
-    public static ImmutableArray<HistoryEvent> BeforeWipe(ImmutableArray<HistoryEvent> history, IEnumerable<Receipt> receipts) =>
-        receipts.FirstOrDefault(IsWipe) is { } wipe ? [.. history.TakeWhile(each => each.TimeNs < wipe.StartNs)] : history;
+    /// <summary>Whether an exit is that of a wiped or moved node, which may refuse to run. A segfault is no refusal.</summary>
+    /// <param name="startNs">The start of the run on the machine's monotonic clock.</param>
+    public static bool IsRefusal(NodeExit exit, long startNs, IEnumerable<Receipt> receipts) =>
+        exit.Code != MemoryErrors.SegfaultCode && IsDisplaced(exit.Node, exit.ClockNs - startNs, receipts);
+
+    /// <summary>Excuses what a wiped or moved node logs, because it may panic to refuse to run.</summary>
+    public static IEnumerable<LogLine> ExcuseRefusals(IEnumerable<LogLine> lines, IEnumerable<Receipt> receipts)
+    {
+        var kills = receipts.Where(receipt => receipt.F is Fault.Wipe.Name or Fault.ChangeAddress.Name).ToList();
+        return lines.Select(line => IsDisplaced(line.Node, line.TimeNs, kills) ? line with { IsExcused = true } : line);
+    }
 
     /// <summary>Warns of the nodes that had to be killed after their stop signal; null if there are none.</summary>
     public static Verdict? CheckShutdowns(IEnumerable<Receipt> receipts, NodeChecks checks)
@@ -49,8 +59,7 @@ internal static class OperationVerdict
         return killed is [] ? null : Warn(NoExit.ToVerdict(summary), SlowShutdown, checks);
     }
 
-    /// <summary>Removes the parts of a run's verdict that its operation excuses, and turns failures into its warning.</summary>
-    /// <param name="parts">The first is the check of the history.</param>
+    /// <summary>Excuses a system that does not run alone, and turns the <see cref="Refusal"/> of a node into a warning.</summary>
     public static IReadOnlyList<Verdict> Excuse(Plan plan, IReadOnlyList<Verdict> parts, IReadOnlyList<Receipt> receipts, NodeChecks checks)
     {
         var (test, script) = (OperationTest.Find(plan.Operation), parts.FirstOrDefault(part => part.Checker == Name));
@@ -61,29 +70,8 @@ internal static class OperationVerdict
                 return [new(Name, Validity.Unknown, DoesNotRunAlone(reason.Summary))];
         }
 
-        if (test is not { OnlyWarns: true } || receipts.All(receipt => receipt.Kind != FaultKind.Kill))
-            return parts;
-
-        var wiped = receipts.Where(IsWipe).SelectMany(receipt => receipt.Nodes!).ToList();
-        var excused = parts.Skip(1)
-            .Where(part => wiped is not [] || part.Checker is Name or ProcessesVerdict.Name or LogsVerdict.Name or LivenessVerdict.Name);
-        var failure = excused.Select(CrashOfOthers).FirstOrDefault(crash => crash is not null)
-            ?? excused.FirstOrDefault(part => part is { Checker: Name or LivenessVerdict.Name, Validity: Validity.Invalid });
-        var result = failure is null ? script : Warn(failure, test.Name, checks);
-        var kept = parts.Where(part => !excused.Contains(part) || (wiped is [] && failure is null && part != script));
-        return result is null ? [.. kept] : [.. kept, result];
-
-        Verdict? CrashOfOthers(Verdict part) => part.NodeFailures?.Where(e => !wiped.Contains(e.Node)).ToList() is [var first, ..] crashes
-            ? new(part.Checker, Validity.Invalid, LoggedError.Describe(first, first.Node, When(first)).TrimEnd('.'))
-            {
-                NodeFailure = first,
-                NodeFailures = crashes,
-            }
-            : null;
-
-        string When(NodeFailure crash) => wiped is [.., var last] ? $" after {last} returned with an empty disk"
-            : receipts[0].Nodes!.Contains(crash.Node) ? " at a new address"
-            : $" after {receipts[0].Description} lost its address";
+        var isRefusal = script is { Validity: Validity.Invalid } && script.Facts.Contains(Refusal);
+        return [.. parts.Select(part => isRefusal && part == script ? Warn(part, test!.Name, checks) : part)];
     }
 
     public static string DoesNotRunAlone(string why) => $"the system does not run as a cluster of one node: {why}";
@@ -101,12 +89,15 @@ internal static class OperationVerdict
 
     private static Symptom Stall(string id, string title, string part = Name) => new(id, title, Harm.Stall, part, StoredText: id);
 
-    private static bool IsWipe(Receipt receipt) => receipt is { Kind: FaultKind.Kill, F: Fault.Wipe.Name };
+    /// <summary>Whether a node has lost its disk or its address by this time since the start of the run.</summary>
+    private static bool IsDisplaced(string node, long ns, IEnumerable<Receipt> receipts) => receipts.Any(receipt =>
+        receipt is { F: Fault.Wipe.Name or Fault.ChangeAddress.Name, Kind: FaultKind.Kill }
+        && receipt.StartNs <= ns && receipt.Nodes!.Contains(node));
 
     private static Verdict Warn(Verdict failure, string id, NodeChecks checks) => checks.FailOn.Contains(id) ? failure
         : new(id == SlowShutdown ? id : Name, Validity.Valid, WarningLabel + failure.Summary)
         {
-            Facts = [new(WarningFact, id)],
+            Facts = [new(WarningFact, id), .. failure.Facts.Intersect([Refusal])],
             Warning = failure.Summary,
         };
 }

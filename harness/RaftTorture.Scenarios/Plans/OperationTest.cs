@@ -10,8 +10,8 @@ internal sealed record OperationTest(string Name)
     public static readonly OperationTest
         Upgrade = new("upgrade") { ChangesVersion = true },
         GracefulRestart = new("graceful-restart"),
-        EmptyDisk = new("empty-disk") { OnlyWarns = true },
-        NewAddress = new("new-address") { OnlyWarns = true },
+        EmptyDisk = new("empty-disk") { DisplacesNode = true },
+        NewAddress = new("new-address") { DisplacesNode = true },
         SingleNode = new("single-node"),
         Downgrade = new("downgrade") { ChangesVersion = true };
 
@@ -24,8 +24,8 @@ internal sealed record OperationTest(string Name)
 
     public bool ChangesVersion { get; private init; }
 
-    /// <summary>Whether the operation is outside Raft's model, so that crashes and stalls are only warnings.</summary>
-    public bool OnlyWarns { get; private init; }
+    /// <summary>Whether a node loses its disk or its address. That is outside Raft's model, so this node may refuse to run.</summary>
+    public bool DisplacesNode { get; private init; }
 
     public int NodeCount => this == SingleNode ? 1 : PlanDefaults.MinNodesForFailover;
 

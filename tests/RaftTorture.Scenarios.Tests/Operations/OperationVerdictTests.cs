@@ -11,26 +11,45 @@ public class OperationVerdictTests
     private static readonly Verdict Consistent = new("linearizable", Validity.Valid, "");
     private static readonly Verdict Passed = new(OperationVerdict.Name, Validity.Valid, "");
     private static readonly Verdict Stuck = OperationVerdict.NoCatchUp.ToVerdict("n3 is behind");
+    private static readonly Verdict Refused = Stuck with { Facts = [.. Stuck.Facts, OperationVerdict.Refusal] };
 
-    [TestCase("empty-disk", false, Validity.Valid, "empty-disk")]
-    [TestCase("empty-disk", true, Validity.Invalid, "")]
-    [TestCase("new-address", false, Validity.Valid, "new-address")]
-    [TestCase("new-address", true, Validity.Invalid, "")]
-    [TestCase("upgrade", false, Validity.Invalid, "")]
-    public void A_stall_or_a_crash_outside_the_model_of_Raft_only_warns(string operation, bool failsOn, Validity validity, string warning)
+    [Test]
+    public void Only_the_wiped_or_moved_node_may_refuse_to_run([Values("empty-disk", "new-address")] string operation)
     {
-        Assert.That(Decide(operation, failsOn, Consistent, Stuck), Is.EqualTo((validity, warning)));
-        Assert.That(Decide(operation, failsOn, Consistent, CrashOf("n1"), Passed), Is.EqualTo((validity, warning)));
+        Assert.That(Decide(operation, failsOn: false, Consistent, Refused), Is.EqualTo((Validity.Valid, operation)));
+        Assert.That(Decide(operation, failsOn: true, Consistent, Refused), Is.EqualTo((Validity.Invalid, "")));
+        Assert.That(Decide(operation, failsOn: false, Consistent, Stuck), Is.EqualTo((Validity.Invalid, "")));
+        Assert.That(Decide(operation, failsOn: false, Consistent, CrashOf("n1"), Passed), Is.EqualTo((Validity.Invalid, "")));
     }
 
     [Test]
-    public void The_empty_disk_test_ignores_a_crash_of_the_wiped_node_and_a_failed_status_check() => Assert.That(
-        Decide("empty-disk", failsOn: true, Consistent, CrashOf("n3"), new(StatusVerdict.Name, Validity.Invalid, ""), Passed),
-        Is.EqualTo((Validity.Valid, "")));
+    public void A_second_cluster_is_a_finding() => Assert.That(
+        Decide("empty-disk", failsOn: false, Consistent, OperationVerdict.OwnCluster.ToVerdict("")), Is.EqualTo((Validity.Invalid, "")));
+
+    [TestCase("n3", 134, 11, true)]
+    [TestCase("n3", 134, 9, false)]
+    [TestCase("n3", 139, 11, false)]
+    [TestCase("n1", 134, 11, false)]
+    public void Only_an_exit_of_the_wiped_node_after_its_wipe_is_a_refusal(string node, int code, long ns, bool isRefusal)
+    {
+        var exit = new NodeExit(node, code, "") { ClockNs = 100 + ns };
+
+        Assert.That(OperationVerdict.IsRefusal(exit, startNs: 100, [ReceiptOf(new Fault.Wipe("n3"))]), Is.EqualTo(isRefusal));
+    }
+
+    [Test]
+    public void The_panic_of_a_wiped_node_does_not_hide_that_of_an_intact_one()
+    {
+        LogLine[] lines = [new("n1", 1, 12, "panic: out of range"), new("n3", 1, 11, "panic: out of range")];
+
+        var verdict = LogsVerdict.Check(new(), OperationVerdict.ExcuseRefusals(lines, [ReceiptOf(new Fault.Wipe("n3"))]));
+
+        Assert.That(verdict!.NodeFailures!.Select(failure => failure.Node), Is.EqualTo(["n1"]));
+    }
 
     [Test]
     public void Wrong_data_after_an_address_change_fails_in_addition_to_the_warning() => Assert.That(
-        Decide("new-address", failsOn: false, Consistent with { Validity = Validity.Invalid }, Stuck),
+        Decide("new-address", failsOn: false, Consistent with { Validity = Validity.Invalid }, Refused),
         Is.EqualTo((Validity.Invalid, "new-address")));
 
     [Test]
@@ -74,7 +93,7 @@ public class OperationVerdictTests
 
     private static Verdict CrashOf(string node) => ProcessesVerdict.Of([new NodeExit(node, 134, "aborted")]);
 
-    private static Receipt ReceiptOf(Fault fault) => RecordedFaults.CreateReceipt(fault, confirmed: true, "", 0, 1);
+    private static Receipt ReceiptOf(Fault fault) => RecordedFaults.CreateReceipt(fault, confirmed: true, "", 10, 11);
 
     private static (Validity, string) Decide(string operation, bool failsOn, params Verdict[] parts)
     {
