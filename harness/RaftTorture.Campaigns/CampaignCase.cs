@@ -7,7 +7,7 @@ using RaftTorture.Scenarios.Plans;
 namespace RaftTorture.Campaigns;
 
 /// <summary>One run of a campaign.</summary>
-/// <param name="Number">Its index in the campaign, from 0. The same plan always has the same cases.</param>
+/// <param name="Number">Its index in the campaign, from 0.</param>
 /// <param name="World">The world it runs in.</param>
 /// <param name="System">The system under test.</param>
 /// <param name="Workload">The workload; null if the seed chooses it, or if the system's default applies.</param>
@@ -15,14 +15,27 @@ namespace RaftTorture.Campaigns;
 /// <param name="Seed">The seed from which all other choices are derived.</param>
 public sealed record CampaignCase(int Number, string World, string System, string? Workload, string? Nemesis, long Seed)
 {
-    /// <summary>Decides the shard. It shifts by one with each seed, so that each shard gets every system.</summary>
+    /// <summary>Decides the shard of a campaign. It shifts by one with each seed, so that each shard gets every system.</summary>
+    [JsonIgnore]
     public int Turn { get; init; }
 
-    /// <summary>The finding of an earlier campaign that this case replays; null for a new seed.</summary>
-    public KnownFinding? Known { get; init; }
+    /// <summary>The findings that it replays; empty for a new test.</summary>
+    public IReadOnlyList<Reproducer> Replays { get; init; } = [];
 
-    /// <summary>The known findings that a case of <c>rules</c> or <c>fuzz</c> replays together. The schedule sets them.</summary>
-    public IReadOnlyList<KnownFinding> Replays { get; init; } = [];
+    /// <summary>The first of <see cref="Replays"/>; null for a new test.</summary>
+    [JsonIgnore]
+    public Reproducer? Known => Replays is [var first, ..] ? first : null;
+
+    /// <summary>Whether its replays are to decide between a regression and an open bug.</summary>
+    public bool IsComparison { get; init; }
+
+    public bool IsOnBaseline { get; init; }
+
+    /// <summary>The number of the case that it runs again; null for a first attempt.</summary>
+    public int? RetryOf { get; init; }
+
+    /// <summary>The cluster size of a real-time test; null if the flags of the plan decide it.</summary>
+    public int? Nodes { get; init; }
 
     /// <summary>The method of a validation; null in any other campaign. <see cref="World"/> applies only to real-time tests.</summary>
     public Method? Method { get; init; }
@@ -36,7 +49,7 @@ public sealed record CampaignCase(int Number, string World, string System, strin
     /// <summary>How much of the validation's budget was used when the case started; null before that.</summary>
     public double? StartSeconds { get; init; }
 
-    /// <summary>The shard whose rules, activities or crash points the case tests; null for all of them.</summary>
+    /// <summary>The shard whose rules or activities the case tests; null for all of them.</summary>
     public Shard? Part { get; init; }
 
     /// <summary>For the search: what is known about each activity, by its id.</summary>
@@ -61,26 +74,39 @@ public sealed record CampaignCase(int Number, string World, string System, strin
     /// <summary>The ids of expected or explained findings, with which the replays of <c>fuzz</c> compare their failures.</summary>
     public IReadOnlyList<string> Explained { get; init; } = [];
 
+    /// <summary>For a case of <c>fuzz</c> with a baseline: the failures and replays of both builds so far.</summary>
+    public IReadOnlyList<TestResult> Compared { get; init; } = [];
+
+    /// <summary>Whether it runs many lockstep tests.</summary>
+    [JsonIgnore]
+    public bool IsSweep => Method is Lockstep.Method.Rules or Lockstep.Method.Fuzz;
+
+    [JsonIgnore]
+    public bool IsSearch => Method == Lockstep.Method.Fuzz && Known is null;
+
     /// <summary>
-    /// Lists all cases, grouped by world. Seeds are the outer loop, so that every system has had the same number of runs whenever the time
-    /// is up. Known findings come first, so that the time limit never makes one look fixed.
+    /// Lists the cases of a campaign that is no validation, grouped by world. Seeds are the outer loop, so that every system has had the
+    /// same number of runs whenever the time is up. Known findings come first, so that the time limit never makes one look fixed.
     /// </summary>
     public static IReadOnlyList<CampaignCase> Of(CampaignPlan plan)
     {
-        if (plan.Methods is not null)
-            return [.. Validation.Cases(plan).Select((each, number) => each with { Number = number })];
         var cases =
             from world in plan.Worlds
             from seed in Enumerable.Range(0, plan.Seeds)
             let loads = world == CampaignPlan.SimulatedWorld ? [(null, null)] : Loads(plan)
             from kind in plan.Systems.Concat(plan.Controls).SelectMany(system => loads.Select(load => (system, load))).Index()
             let load = kind.Item.load
+            let isPaced = load.Nemesis?.Split(',', StringSplitOptions.TrimEntries).Contains(PlanDefaults.Paced) is true
             select new CampaignCase(0, world, kind.Item.system, load.Workload, load.Nemesis, plan.FirstSeed + seed)
             {
                 Turn = seed + kind.Index,
+                Nodes = isPaced && !plan.SetsNodes ? NodesInTurn(seed).Length : null,
             };
-        var known = KnownFinding.InTurns(plan).Select(finding =>
-            new CampaignCase(0, finding.World, finding.System, finding.Workload, finding.Nemesis, finding.Seed) { Known = finding });
+        var known =
+            from finding in plan.Known ?? []
+            from turn in Enumerable.Range(0, finding.WantedPasses)
+            orderby turn
+            select Replaying([finding]) with { Nodes = plan.SetsNodes ? null : finding.Nodes };
         return [.. known.Concat(cases).Select((each, number) => each with { Number = number })];
     }
 
@@ -90,12 +116,32 @@ public sealed record CampaignCase(int Number, string World, string System, strin
     public static ImmutableArray<string> NodesInTurn(long number) =>
         [.. Enumerable.Range(1, (number % 3) switch { 0 => 5, 1 => 3, _ => 4 }).Select(n => $"n{n}")];
 
-    /// <summary>The number of nodes, which varies with the seed if the nemesis is paced; null if the flags of the plan decide it.</summary>
-    public int? NodesIn(CampaignPlan plan) =>
-        (Method == Campaigns.Method.Run || Nemesis?.Split(',', StringSplitOptions.TrimEntries).Contains(PlanDefaults.Paced) is true)
-        && !plan.RunFlags.Any(flag => flag.Split('=')[0] is "--node-count" or "--nodes" or "--nodes-file" or "--node" or "-n" or "--plan")
-            ? (Known is null ? NodesInTurn(Seed - plan.FirstSeed).Length : Known.Nodes)
-            : null;
+    /// <param name="findings">Of one method. In real time they must also have the same test.</param>
+    internal static CampaignCase Replaying(IReadOnlyList<Reproducer> findings)
+    {
+        var first = findings[0];
+        return new(0, first.World, first.System, first.Workload, first.Nemesis, first.Seed)
+        {
+            Method = first.Method,
+            Nodes = first.Nodes,
+            Replays = findings,
+        };
+    }
+
+    /// <summary>The reproducer that runs this real-time or simulated case again.</summary>
+    public Reproducer ToReproducer(string id) => Known is { } known ? known with { Id = id, IsSaved = false } : new(id, Seed)
+    {
+        Method = Method is null ? null : Lockstep.Method.Run,
+        World = World,
+        System = System,
+        Workload = Workload,
+        Nemesis = Nemesis,
+        Nodes = Nodes,
+        TimeLimitSeconds = TimeLimitSeconds,
+    };
+
+    /// <summary>Leaves out what the schedule has derived from earlier results, which would fill the journal.</summary>
+    internal CampaignCase WithoutHints() => this with { Memory = null, Tried = [], Passed = [], Explained = [], Compared = [] };
 
     /// <summary>The flags of <c>run</c> for its world, seed, workload and nemesis.</summary>
     public IEnumerable<string> Flags() =>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
+using RaftTorture.Lockstep;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
@@ -15,8 +16,6 @@ public sealed record CampaignPlan
     /// <summary>These fields are null unless the plan sets them, so that <see cref="Defaults"/> can fill them in.</summary>
     private readonly ImmutableArray<string>? _worlds, _workloads, _nemeses;
     private readonly long? _firstSeed;
-    private readonly IReadOnlyList<KnownFinding>? _known;
-
     /// <summary>The folder of the campaign in the store.</summary>
     public string Name { get; init; } = "campaign";
 
@@ -58,37 +57,57 @@ public sealed record CampaignPlan
     /// <summary>The findings of earlier campaigns, which are replayed first; null for none. A plan file cannot set them.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal IReadOnlyList<KnownFinding>? Known { get => _known ?? Defaults?.Known; init => _known = value; }
+    internal IReadOnlyList<Reproducer>? Known { get; init; }
+
+    /// <summary>The failures and replays that earlier campaigns have recorded for this build and its baseline; null for none.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<TestResult>? Earlier { get; init; }
 
     /// <summary>The <see cref="TriedTests"/> of earlier validations; null for none.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal IReadOnlyList<string>? Tried { get => field ?? Defaults?.Tried; init; }
+    internal IReadOnlyList<string>? Tried { get; init; }
 
     /// <summary>For each activity, the <see cref="Lockstep.Fuzz.ActivityMemory.Ages"/> of its fault classes; null for none.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal IReadOnlyDictionary<string, IReadOnlyDictionary<string, int>>? ClassAges { get => field ?? Defaults?.ClassAges; init; }
+    internal IReadOnlyDictionary<string, IReadOnlyDictionary<string, int>>? ClassAges { get; init; }
+
+    /// <summary>The id of the tested build, which each of its results carries.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? Build { get; init; }
 
     /// <summary>The older build with which a validation compares its failures; null for none.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal Baseline? Baseline { get => Defaults?.Baseline is { } known && known.IsSameBuildAs(field) ? known : field; init; }
+    internal Baseline? Baseline { get; init; }
 
-    /// <summary>The commit of the system that a validation tests; null if it is not known.</summary>
+    /// <summary>The commit of the system under test; null if it is not known.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal string? Commit { get => Defaults is { Methods: not null } begun ? begun.Commit : field; init; }
+    internal string? Commit { get; init; }
 
-    /// <summary>Between how many shards a validation is divided; null for one, and in plans of earlier versions.</summary>
+    /// <summary>The working directory, relative to the root of the repository of <see cref="Commit"/>.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal int? Shards { get => Defaults is { Methods: not null } begun ? begun.Shards : field; init; }
+    internal string? Folder { get; init; }
+
+    /// <summary>Why no power cut can test a system that keeps data, and what to do about it; otherwise null.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? WhyNoPowerCuts { get; init; }
 
     /// <summary>The methods of a <see cref="Validation"/>; null for any other campaign. A plan file cannot set them.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal IReadOnlyList<Method>? Methods { get => field is null ? null : Defaults?.Methods ?? field; init; }
+    internal IReadOnlyList<Method>? Methods { get; init; }
+
+    /// <summary>The rules, activities and operations that a validation owes; null if it owes those that its results name.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<string>? Subjects { get; init; }
 
     /// <summary>Whether it is a <see cref="Retest"/>.</summary>
     [JsonInclude]
@@ -98,35 +117,32 @@ public sealed record CampaignPlan
     /// <summary>The workloads and faults that a validation's real-time tests use besides the default; null for none.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal IReadOnlyList<RunLoad>? Loads { get => Defaults is { Methods: not null } begun ? begun.Loads : field; init; }
+    internal IReadOnlyList<RunLoad>? Loads { get; init; }
 
     /// <summary>Why a validation cannot run some of the operation tests, by their names; null in any other campaign.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal IReadOnlyDictionary<string, string>? SkippedOperations
-    {
-        get => Defaults is { Methods: not null } begun ? begun.SkippedOperations : field;
-        init;
-    }
+    internal IReadOnlyDictionary<string, string>? SkippedOperations { get; init; }
 
     /// <summary>The values of the system's options that a validation does not select, as <c>reads=lease</c>; null for none.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal IReadOnlyList<string>? UntestedOptions
-    {
-        get => Defaults is { Methods: not null } begun ? begun.UntestedOptions : field;
-        init;
-    }
+    internal IReadOnlyList<string>? UntestedOptions { get; init; }
 
     /// <summary>The findings and gaps that the target file of a validation expects; null for none.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal Expectations? Expected { get => Defaults is { Methods: not null } begun ? begun.Expected : field; init; }
+    internal Expectations? Expected { get; init; }
 
     /// <summary>Supplies the values that this plan does not set. When a campaign resumes, it is the plan that it began with.</summary>
     internal CampaignPlan? Defaults { get; init; }
 
-    internal bool HasPoints => Methods?.Contains(Method.Points) is true;
+    /// <summary>Whether its flags set the nodes, so that the cluster size does not vary with the seed.</summary>
+    internal bool SetsNodes =>
+        RunFlags.Any(flag => flag.Split('=')[0] is "--node-count" or "--nodes" or "--nodes-file" or "--node" or "-n" or "--plan");
+
+    /// <summary>Whether the user has chosen the first seed, so that it does not continue a trend.</summary>
+    internal bool NamesFirstSeed => _firstSeed is not null;
 
     /// <summary>Whether the plan itself sets its worlds, its workloads and its nemeses.</summary>
     internal (bool Worlds, bool Workloads, bool Nemeses) Has => (_worlds is not null, _workloads is not null, _nemeses is not null);
@@ -140,25 +156,27 @@ public sealed record CampaignPlan
         Versions = [],
     };
 
-    /// <summary>The plan with new seeds and the known findings of its systems. Unchanged if it names its first seed.</summary>
-    public CampaignPlan ContinueAt(long seed, IEnumerable<KnownFinding> findings)
-    {
-        KnownFinding[] known = [.. findings.Where(finding => Worlds.Contains(finding.World) && Systems.Contains(finding.System))];
-        var defaults = (Defaults ?? new()) with { FirstSeed = seed, Known = known.Length == 0 ? null : known };
-        return _firstSeed is null ? this with { Defaults = defaults } : this;
-    }
-
     /// <summary>The plan with saved reproducers among its known findings. They replace those of the trend with the same id.</summary>
-    public CampaignPlan WithSaved(IReadOnlyList<KnownFinding> saved) => saved.Count == 0 ? this
-        : this with { Defaults = (Defaults ?? new()) with { Known = [.. saved.UnionBy(Known ?? [], finding => finding.Signature)] } };
+    public CampaignPlan WithSaved(IReadOnlyList<Reproducer> saved) =>
+        saved is [] ? this : this with { Known = [.. saved.UnionBy(Known ?? [], finding => finding.Id)] };
 
-    /// <summary>
-    /// Returns the plan with the tests that earlier validations have tried, which then run last. It is unchanged if it names its first
-    /// seed.
-    /// </summary>
-    internal CampaignPlan ContinueAfter(
-        IReadOnlyList<string>? tried, IReadOnlyDictionary<string, IReadOnlyDictionary<string, int>>? ages) =>
-        _firstSeed is null ? this with { Defaults = (Defaults ?? new()) with { Tried = tried, ClassAges = ages } } : this;
+    /// <summary>Only what the user has chosen. The rest comes from the trend, the build and the machine.</summary>
+    internal CampaignPlan Choices() => new()
+    {
+        Name = Name,
+        FirstSeed = FirstSeed,
+        Seeds = Methods is null ? Seeds : 0,
+        Worlds = Worlds,
+        Systems = Systems,
+        Controls = Controls,
+        Workloads = Workloads,
+        Nemeses = Nemeses,
+        BudgetMinutes = BudgetMinutes,
+        Reruns = Reruns,
+        RunFlags = RunFlags,
+        IsRetest = IsRetest,
+        Baseline = Baseline is null ? null : new(Baseline.Version, null),
+    };
 
     public bool IsControl(string system) => Controls.Contains(system);
 
@@ -189,3 +207,8 @@ public sealed record CampaignPlan
             yield return $"unknown world '{world}': choose one of {SimulatedWorld}, {string.Join(", ", WorldCatalog.Names)}";
     }
 }
+
+/// <summary>An older build with which a validation compares its failures.</summary>
+/// <param name="Version">As after the <c>@</c> of a system: a version, an image tag or a path.</param>
+/// <param name="Fingerprint">The id of that build, because a path may hold another one tomorrow.</param>
+public sealed record Baseline(string Version, string? Fingerprint);

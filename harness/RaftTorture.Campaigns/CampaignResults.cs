@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
@@ -16,10 +17,9 @@ public sealed record CampaignResults(
         [.. parts.SelectMany(part => part.Reruns)],
         [.. parts.SelectMany(part => part.Stories)]);
 
-    /// <summary>The result of each case, by its number. A finished attempt includes the findings of the interrupted ones.</summary>
+    /// <summary>The result of each case, by its number.</summary>
     internal IReadOnlyDictionary<int, CaseResult> Verdicts() => Results.GroupBy(result => result.Case)
-        .ToDictionary(same => same.Key, same => same.MaxBy(
-            result => (result.Details is not { IsInterrupted: true }, result.Validity, result.Details?.SpentSeconds))!);
+        .ToDictionary(same => same.Key, same => same.MaxBy(result => (!result.HasOnlyBegun, result.Validity))!);
 }
 
 /// <summary>The result of a case: one line of the campaign's journal.</summary>
@@ -58,36 +58,96 @@ public sealed record CaseResult(int Case, Validity Validity)
     /// <summary>The run's directory, relative to the campaign's; null if the seed alone repeats the run.</summary>
     public string? Directory { get; init; }
 
-    /// <summary>What the method of a <see cref="Validation"/> has found and tested; null in any other campaign.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public MethodResult? Details { get; init; }
+    /// <summary>The case of a validation, whose schedule depends on the results so far; null in any other campaign.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public CampaignCase? Ran { get; init; }
 
-    /// <summary>Why the run has passed without showing that a finding is fixed; null if it counts, or has not passed.</summary>
-    internal string? WhyNoProofFor(KnownFinding known) => Validity == Validity.Valid ? Conditions?.WhyNotEnoughFor(known) : null;
+    /// <summary>Whether the line only says that the case has begun. A later line has its result.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasOnlyBegun { get; init; }
 
-    /// <summary>Adds what earlier attempts of the same case have found, because the last line of a case sums up all of them.</summary>
-    /// <param name="keepsItems">Whether their rules or activities are kept too.</param>
-    internal CaseResult After(IEnumerable<CaseResult> journal, bool keepsItems)
-    {
-        var (details, earlier) = (Details ?? new(), journal.LastOrDefault(line => line.Case == Case)?.Details ?? new());
-        details = details with
-        {
-            Occurrences = [.. details.Occurrences.UnionBy(earlier.Occurrences, seen => (seen.Where, seen.Id, seen.Cause.Id))],
-            Items = keepsItems ? [.. details.Items, .. earlier.Items.Select(WithoutSupersededSteps)] : details.Items,
-        };
-        return this with { Validity = details.Occurrences.Count > 0 ? Validity.Invalid : Validity, Details = details };
+    /// <summary>The results of the tests of a validation's case.</summary>
+    public IReadOnlyList<TestResult> Tests { get; init; } = [];
 
-        TestedItem WithoutSupersededSteps(TestedItem item) =>
-            Details?.Items.Any(later => later.Name == item.Name && later.Counted is not null) is true ? item with { Counted = null } : item;
-    }
+    /// <summary>How far it has got with each rule, activity or operation.</summary>
+    public IReadOnlyList<SubjectStatus> Subjects { get; init; } = [];
+
+    /// <summary>How much of the budget was used when the case ended. A resumed validation continues from there.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public double SpentSeconds { get; init; }
+
+    /// <summary>Whether an interruption has ended the case early, so that a resumed validation must continue its work.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsInterrupted { get; init; }
+
+    /// <summary>Whether its method cannot run here, or not with this system. The sentence says why.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsLeftOut { get; init; }
+
+    /// <summary>Whether the cluster could not be started or reached. In <c>target check</c>, that ends the validation.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUnusable { get; init; }
+
+    /// <summary>The output of a <c>target check</c> in which a step has failed without being a finding.</summary>
+    public IReadOnlyList<string> Output { get; init; } = [];
+
+    /// <summary>The id of each <see cref="Prerequisite"/> that is missing.</summary>
+    public IReadOnlyList<string> Lacks { get; init; } = [];
+
+    /// <summary>The settings of the target file that the world has ignored, such as those of a container.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>Names the disk if the store was full during the case; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? Trouble { get; init; }
+
+    /// <summary>The cluster size of a real-time test.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int? Nodes { get; init; }
+
+    internal IEnumerable<Occurrence> Occurrences => Tests.Select(test => test.Evidence).OfType<Occurrence>();
+
+    internal bool IsInconclusive => new Ledger(Tests).Inconclusive.Any();
 
     /// <summary>Returns a copy in which every path is changed.</summary>
     public CaseResult WithPaths(Func<string, string> change) => this with
     {
         Directory = Directory is null ? null : change(Directory),
-        Details = Details is null ? null
-            : Details with { Occurrences = [.. Details.Occurrences.Select(seen => seen with { Directory = change(seen.Directory) })] },
+        Tests = WithEvidence(seen => seen with { Directory = change(seen.Directory) }).Tests,
     };
+
+    /// <summary>Returns a copy in which the evidence of every failure is changed.</summary>
+    internal CaseResult WithEvidence(Func<Occurrence, Occurrence> change) =>
+        this with { Tests = [.. Tests.Select(test => test.Evidence is { } seen ? test with { Evidence = change(seen) } : test)] };
+
+    /// <summary>Creates a replay for each finding of its case that has none among its tests, so that every attempt counts.</summary>
+    internal IEnumerable<TestResult> AsReplays(CampaignCase each)
+    {
+        TrialOutcome.Failed[] failures = each.IsSweep ? [] : [.. new Ledger(Tests.Where(test => !test.IsReplay)).Failures];
+        var asRun = each.IsSweep ? this with { Validity = Validity.Unknown } : this;
+        return each.Replays.DistinctBy(known => known.Test).Where(known => !Tests.Any(test => test.IsReplay && test.Test == known.Test))
+            .SelectMany(known => asRun.AsReplayOf(known, failures));
+    }
+
+    /// <summary>Says what a real-time run, a simulated run or a <c>target check</c> shows about a finding that it has replayed.</summary>
+    /// <param name="failures">The failures of the run.</param>
+    internal IEnumerable<TestResult> AsReplayOf(Reproducer known, IReadOnlyList<TrialOutcome.Failed> failures)
+    {
+        var whyNoPass = Validity == Validity.Unknown || IsUnusable || (Validity == Validity.Invalid && failures is [])
+            ? Sentence
+            : Conditions?.WhyNotEnoughFor(known);
+
+        // The check continues after a wrong response, so only a crash or a failed step can hide the finding.
+        if (known.Method == Method.Check)
+        {
+            failures = [.. failures.Where(failure => failure.Id == known.Id || failure.Harm == Harm.NodeEnds)];
+            whyNoPass ??= Tests.Select(test => test.Outcome).OfType<TrialOutcome.Inconclusive>().FirstOrDefault()?.Why;
+        }
+
+        return failures is []
+            ? TestResult.OfReplays(known, passes: whyNoPass is null ? 1 : 0, [], whyNoPass)
+            : TestResult.OfReplays(known, passes: 0, failures, whyNoPass: null);
+    }
 }
 
 /// <summary>A failure after shrinking.</summary>
@@ -105,28 +165,4 @@ public sealed record ShrunkFailure(
 
     /// <summary>Flags of <c>run</c> that the plan of a real run needs, such as <c>--node-binary</c>.</summary>
     public IReadOnlyList<string> Flags { get; init; } = [];
-}
-
-/// <summary>How many runs of a plan have failed, out of how many.</summary>
-public sealed record FailureRate(int Failed, int Runs)
-{
-    /// <summary>Counts the invalid runs among those that are valid or invalid.</summary>
-    public static FailureRate Of(IEnumerable<Validity?> runs) =>
-        new(runs.Count(run => run == Validity.Invalid), runs.Count(run => run is Validity.Invalid or Validity.Valid));
-
-    /// <summary>
-    /// Returns how many replays must pass to confirm a fix. A bug that is still there passes them all with a probability below 5%.
-    /// </summary>
-    /// <param name="rate">Null if it was not measured. The default is 3 of 10.</param>
-    public static int PassesToClear(FailureRate? rate)
-    {
-        const double falseShare = 0.05, maxPasses = 30;
-        var (failed, runs) = rate is { Runs: > 0 } ? rate : new(3, 10);
-
-        // One run is added, so that a rate such as 3 of 3 does not count as certain.
-        return (int)Math.Min(Math.Ceiling(Math.Log(falseShare) / Math.Log(1 - (Math.Max(failed, 0.5) / (runs + 1)))), maxPasses);
-    }
-
-    /// <summary>Such as <c>7 of 10</c>.</summary>
-    public override string ToString() => $"{Failed} of {Runs}";
 }

@@ -44,9 +44,9 @@ public sealed record ClassCoverage(int Covered, int NotTriggered, int All)
 /// <param name="remembered">The <see cref="CampaignPlan.ClassAges"/> of the activities that the validation tests.</param>
 /// <param name="activities">The merged result of each activity that the search has reported.</param>
 internal sealed class FaultClasses(
-    IReadOnlyDictionary<string, IReadOnlyDictionary<string, int>> remembered, IReadOnlyList<TestedItem> activities)
+    IReadOnlyDictionary<string, IReadOnlyDictionary<string, int>> remembered, IReadOnlyList<SubjectStatus> activities)
 {
-    private readonly Dictionary<string, TestedItem> _items = activities.ToDictionary(item => item.Name);
+    private readonly Dictionary<string, SubjectStatus> _items = activities.ToDictionary(item => item.Name);
     private readonly bool _isFinished = !activities.Any(item => item.LackedTime);
 
     public ClassCoverage Total => ClassCoverage.Sum([.. Activities.Select(Of)]);

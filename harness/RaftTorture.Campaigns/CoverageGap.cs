@@ -28,8 +28,8 @@ public sealed record CoverageGap(string Title, string Gain, IReadOnlyList<string
     /// <summary>Groups what was not tested by its blocker or its missing prerequisite, and the rest by the reason.</summary>
     internal static IReadOnlyList<CoverageGap> Find(ValidationSummary validation)
     {
-        var (coverage, blocked) = (validation.Coverage, validation.Verdict.Blocked.ToList());
-        var lacks = coverage.Results.SelectMany(same => same).SelectMany(result => result.Details?.Lacks ?? []).ToHashSet();
+        var (coverage, blocked) = (validation.Coverage, validation.HasStopped ? [] : validation.Obligations.Blocked.ToList());
+        var lacks = coverage.Results.SelectMany(same => same).SelectMany(result => result.Lacks).ToHashSet();
         var missing = Prerequisite.All.Where(each => lacks.Contains(each.Id)).ToList();
         var untested = Untested(coverage).Where(item => !blocked.Exists(each => each.Name == item.Name)).ToList();
         var byPrerequisite = untested.Where(item => item.Blocker is null).ToLookup(item => missing.Find(item.Needs));
@@ -50,16 +50,14 @@ public sealed record CoverageGap(string Title, string Gain, IReadOnlyList<string
                 .Select(each => Major("A test was inconclusive", each.Why, [], $"A test was inconclusive: {each.Why}")),
             .. missing.Where(each => each.AlsoEnables is not null || byPrerequisite.Contains(each))
                 .Select(each => Advice(each.Advice, [.. byPrerequisite[each]], each.AlsoEnables)),
-            .. coverage.Operations.Where(item => item.Validity == Validity.Unknown && !(item.LackedTime && validation.Verdict.HasStopped))
+            .. coverage.Operations.Where(item => item.Validity == Validity.Unknown && !(item.LackedTime && validation.HasStopped))
                 .GroupBy(
                     item => item.LackedTime ? "the time was up: increase --budget" : item.Why,
                     item => new Item(item.Name, item.Why, ("operation", null), _ => false, item.LackedTime))
                 .Select(same => Because(same) with { IsOfOperations = true }),
             .. ForLackOfTime(validation, [.. byPrerequisite[null].Where(item => item.LackedTime)])
                 .Select(gap => gap with { NeedsTime = true }),
-            .. validation.Plan.HasPoints || !coverage.MayTestMore || lacks.Contains(Prerequisite.PointsId) ? Array.Empty<CoverageGap>()
-                : [Advice($"Set --budget to {Validation.MinutesForPoints} minutes", [], "a crash at each fsync (points)")],
-            .. validation.Ledger.Combined.SkippedChecks().Select(each => NotChecked(each.Check, Count(each.Count, "test"))),
+            .. validation.Results.Combined.SkippedChecks().Select(each => NotChecked(each.Check, Count(each.Count, "test"))),
             .. validation.Plan.UntestedOptions is { } options ? [OtherValues(options)] : Array.Empty<CoverageGap>(),
             .. unknownRuns.Take(1).Select(first => new CoverageGap(first.Sentence, Count(unknownRuns.Count, "run"), [])),
             .. coverage.InconclusiveTests.Where(each => !each.IsOpen).Select(each => new CoverageGap(each.Why, "resolved by a rerun", [])),
@@ -89,7 +87,7 @@ public sealed record CoverageGap(string Title, string Gain, IReadOnlyList<string
     private static IEnumerable<CoverageGap> ForLackOfTime(ValidationSummary validation, Item[] late)
     {
         var coverage = validation.Coverage;
-        if (validation.Verdict.HasStopped)
+        if (validation.HasStopped)
         {
             yield return Advice($"Leave out {Validation.StopFlag}", late, "everything after the first finding");
             yield break;
@@ -129,8 +127,6 @@ public sealed record CoverageGap(string Title, string Gain, IReadOnlyList<string
     [
         .. Untested(coverage.Rules, ("rule", null), (name, each) => Rule.Find(name) is { } rule && each.Rules(rule)),
         .. Untested(coverage.Activities, ("activity", "activities"), (id, each) => Activity.All.Any(e => e.Id == id && each.Activities(e))),
-        .. Untested(coverage.CrashPoints, ("crash at a disk call", "crashes at disk calls"), (_, _) => false)
-            .Select(item => item with { IsRequired = false }),
         .. from same in coverage.Situations.GroupBy(each => each.Name, each => each.WhyNot)
            where !same.Contains(null)
            let situation = Situations.All.Where(each => each.Name == same.Key).Take(1)
@@ -138,13 +134,13 @@ public sealed record CoverageGap(string Title, string Gain, IReadOnlyList<string
     ];
 
     private static IEnumerable<Item> Untested(
-        IEnumerable<TestedItem> all, (string, string?) kind, Func<string, Prerequisite, bool> needs) =>
+        IEnumerable<SubjectStatus> all, (string, string?) kind, Func<string, Prerequisite, bool> needs) =>
         from item in all
         where item.Validity == Validity.Unknown
         let isLate = item is { LackedTime: true, FailedSetup: null }
         select new Item(item.Name, item.Why, kind, each => needs(item.Name, each), isLate, item.Obstacle, !item.IsSkipped);
 
-    /// <summary>An untested rule, activity, crash point or situation. It is required if the verdict cannot be valid without it.</summary>
+    /// <summary>An untested rule, activity or situation. It is required if the verdict cannot be valid without it.</summary>
     private sealed record Item(
         string Name, string Why, (string One, string? Many) Kind, Predicate<Prerequisite> Needs, bool LackedTime, string? Blocker = null,
         bool IsRequired = false);

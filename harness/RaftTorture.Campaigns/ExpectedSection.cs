@@ -1,3 +1,4 @@
+using RaftTorture.Lockstep;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
@@ -7,10 +8,10 @@ internal static class ExpectedSection
 {
     /// <summary>Says whether the entry of each expected gap, and of each expected id that did not occur, is still needed.</summary>
     public static IEnumerable<string> Notes(ValidationSummary validation) =>
-        validation.Coverage.FailedCheck is not null || validation.Verdict.HasStopped ? [] :
+        validation.Coverage.FailedCheck is not null || validation.HasStopped ? [] :
         [
-            .. validation.Verdict.Expected.Findings.Keys.Select(id => NoteOn(id, validation)).OfType<string>(),
-            .. validation.Verdict.Expected.Gaps.Select(gap => validation.Verdict.IsOpen(gap.Key)
+            .. validation.Expected.Findings.Keys.Select(id => NoteOn(id, validation)).OfType<string>(),
+            .. validation.Expected.Gaps.Select(gap => validation.Obligations.IsOpen(gap.Key)
                 ? $"{gap.Key} was not tested: {gap.Value}"
                 : $"{gap.Key} was tested: remove it from the expected gaps"),
         ];
@@ -19,25 +20,29 @@ internal static class ExpectedSection
     /// <returns>Null if the target file accepts them already, if there is no target file, or if a baseline does that.</returns>
     public static Expectations? Propose(ValidationSummary validation)
     {
-        var (verdict, plan) = (validation.Verdict, validation.Plan);
+        var (owed, plan) = (validation.Obligations, validation.Plan);
         var findings = validation.Findings.Select(each => KeyValuePair.Create(each.Id, each.Expected ?? "open"));
-        var unseen = verdict.Expected.Findings.Where(each => validation.SeenAs(each.Key) is null);
-        var gaps = verdict.Blocked.Where(each => !verdict.IsExpectedGap(each.Name) && !verdict.IsExpectedGap(each.Method))
+        var unseen = validation.Expected.Findings.Where(each => !HasOccurred(each.Key, validation));
+        var gaps = owed.Blocked.Where(_ => !validation.HasStopped)
+            .Where(each => !owed.IsExpectedGap(each.Name) && !owed.IsExpectedGap(each.Method))
             .Select(each => KeyValuePair.Create(each.Name, each.Findings.SequenceEqual([each.Name])
                 ? "it fails, and no test without its decisive action has confirmed the cause"
                 : $"blocked by {string.Join(", ", each.Findings)}")).ToList();
-        var isNeeded = verdict.HasUnexpected || gaps is not [];
+        var isNeeded = validation.HasBlamed || gaps is not [];
         return !isNeeded || plan is { IsRetest: true } or { Baseline: not null } || !plan.Methods!.Contains(Method.Check) ? null
             : new(new OrderedDictionary<string, string>([.. findings, .. unseen]),
-                new OrderedDictionary<string, string>([.. verdict.Expected.Gaps, .. gaps]));
+                new OrderedDictionary<string, string>([.. validation.Expected.Gaps, .. gaps]));
     }
+
+    private static bool HasOccurred(string id, ValidationSummary validation) =>
+        validation.HasFinding(id) || validation.Known.Any(known => known.Id == id && validation.SeenAs(known) is not null);
 
     private static string? NoteOn(string id, ValidationSummary validation)
     {
-        var isFixed = validation.Known.FirstOrDefault(each => each.Signature == id) is { } known
-            ? validation.Replays.IsFixed(known)
+        var isFixed = validation.Known.FirstOrDefault(each => each.Id == id) is { } known
+            ? validation.IsFixed(known)
             : validation.Coverage.Rules.Any(rule => rule.Name == id && rule.HasPassed);
-        return validation.SeenAs(id) is not null || (validation.IsRetest && !isFixed) ? null
+        return HasOccurred(id, validation) || (validation.IsRetest && !isFixed) ? null
             : isFixed ? $"{id} no longer reproduces: remove it from the expected findings"
             : $"{id} was not seen, but it has not been replayed often enough to count as fixed";
     }

@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
 
 namespace RaftTorture.Campaigns;
 
@@ -16,7 +17,9 @@ internal static class FindingGroups
             from run in runs
             where run.Result is { Validity: Validity.Invalid }
             let cause = run.Result!.Cause?.Id ?? (causes[run.Result.Signature].ToArray() is [var only] ? only : null)
-            group (run.Case, Occurrence.Of(run.Case, run.Result!)) by (run.Result!.Signature, cause) into same
+            let seen = Occurrence.WithoutTimeline(
+                run.Result!.Signature ?? "", $"seed {run.Case.Seed}", run.Result.Sentence, run.Result.Directory ?? "", run.Result.Cause)
+            group (run.Case, seen) by (run.Result!.Signature, cause) into same
             let first = same.First().Case.Number
             select new Finding(same.Key.cause is { } id ? $"likely cause {id}" : same.Key.Signature ?? "", [.. same])
             {
@@ -41,8 +44,9 @@ internal static class FindingGroups
     }
 
     /// <summary>Creates one finding for each id that has occurred in a validation.</summary>
-    public static IEnumerable<Finding> ById(ValidationLedger ledger, IReadOnlyList<ShrunkFailure> shrunk) =>
-        from same in ledger.Occurrences.GroupBy(each => each.Seen.Id)
+    public static IEnumerable<Finding> ById(
+        IEnumerable<(CampaignCase Case, Occurrence Seen)> failures, IReadOnlyList<ShrunkFailure> shrunk) =>
+        from same in failures.GroupBy(each => each.Seen.Id)
         let ranked = same.OrderBy(each => RankAsExample(each.Case, each.Seen)).ToList()
         let shrinkable = ranked.Where(each => !each.Seen.IsSecondary && each.Case.Method == ranked[0].Case.Method)
         select new Finding(same.Key, ranked)

@@ -13,9 +13,6 @@ public sealed record Prerequisite(string Id, string Advice, string? AlsoEnables 
     /// <summary>The entry of <c>environment</c> in the results of <c>fuzz</c> that lists the missing prerequisites.</summary>
     public const string EnvironmentName = "lacks";
 
-    /// <summary>The id that is listed as missing if the machine cannot run <c>points</c>, whatever the budget.</summary>
-    public const string PointsId = "points";
-
     public static readonly Prerequisite
         Leader = new("leader", "Add 'leader' to the target file", "faults that target the leader")
         {

@@ -19,15 +19,15 @@ public enum RetestStatus
 
 /// <summary>The result of retesting one known finding.</summary>
 /// <param name="Evidence">What was observed, as a sentence.</param>
-public sealed record RetestResult(KnownFinding Finding, RetestStatus Status, string Evidence)
+public sealed record RetestResult(Reproducer Finding, RetestStatus Status, string Evidence)
 {
     /// <summary>The title of the current failure, if there is one. Another bug, with another trigger, can break the same rule.</summary>
     public string? Title { get; init; } = Finding.Title;
 
-    /// <summary>Whether the target file expects it, so that it does not change the verdict.</summary>
-    public bool IsExpected { get; init; }
+    /// <summary>Whether the target file expects it or the baseline has it, so that it does not change the verdict.</summary>
+    public bool IsAccepted { get; init; }
 
-    public string Sentence => $"{Finding.Signature} is {Word}. {Evidence}";
+    public string Sentence => $"{Finding.Id} is {Word}. {Evidence}";
 
     public string Word => Status switch
     {
@@ -56,12 +56,12 @@ public static class Retest
     /// <summary>Makes the plan that replays these findings, the cheapest first.</summary>
     /// <param name="validation">The plan that supplies the system and what its target file expects.</param>
     /// <param name="areNamed">Whether the user has named these findings. They then decide the verdict, even if they are expected.</param>
-    public static CampaignPlan Create(CampaignPlan validation, IReadOnlyCollection<KnownFinding> findings, bool areNamed)
+    public static CampaignPlan Create(CampaignPlan validation, IReadOnlyCollection<Reproducer> findings, bool areNamed)
     {
-        var cheapestFirst = findings.Select(each => each with { PassesLeft = each.PassesToClear })
-            .OrderBy(each => (each.Method, each.PassesLeft));
+        var cheapestFirst = findings.Select(each => each with { WantedPasses = each.PassesToClear })
+            .OrderBy(each => (each.Method, each.WantedPasses));
         var expected = (validation.Expected ?? Expectations.None).Findings
-            .Where(entry => !areNamed || findings.All(each => each.Signature != entry.Key));
+            .Where(entry => !areNamed || findings.All(each => each.Id != entry.Key));
         return validation with
         {
             IsRetest = true,
@@ -75,38 +75,37 @@ public static class Retest
     public static string Summarize(IEnumerable<RetestResult> results) => string.Join(", ",
         from result in results
         orderby result.Status
-        group result by (result.Word, IsExpected: result is { IsExpected: true, Status: RetestStatus.StillFailing }) into same
-        select $"{same.Count()} {same.Key.Word}{(same.Key.IsExpected ? " as expected" : "")}");
+        group result by (result.Word, IsAccepted: result is { IsAccepted: true, Status: RetestStatus.StillFailing }) into same
+        select $"{same.Count()} {same.Key.Word}{(same.Key.IsAccepted ? " as expected" : "")}");
 
     /// <summary>Decides from its replays whether a known finding is fixed.</summary>
     /// <param name="seen">The same finding in this campaign, under its own id or a newer one; null if it did not occur.</param>
-    internal static RetestResult Decide(KnownFinding known, ReplayResult replays, Finding? seen)
+    internal static RetestResult Decide(Reproducer known, Replays all, Finding? seen)
     {
-        var needed = known.PassesLeft ?? 1;
-        if (seen is not null || replays.FailedAgainAs is not null)
+        var (replays, needed) = (all.Of(known), known.WantedPasses);
+        if (seen is not null || replays.Failures > 0)
         {
             var failure = seen?.Example.Observation ?? "It failed again.";
-            var renamed = seen is null || seen.Id == known.Signature ? "" : $" Its id is now {seen.Id}.";
+            var renamed = seen is null || seen.Id == known.Id ? "" : $" Its id is now {seen.Id}.";
             return new(known, RetestStatus.StillFailing, failure + renamed) { Title = seen?.Title ?? known.Title };
         }
 
-        if (replays.OtherFailures.Count > 0)
-            return new(known, RetestStatus.FailingDifferently, $"Its replay now fails with {string.Join(" and ", replays.OtherFailures)}.");
-        if (replays.Passed >= needed && known.NeverReproduced)
+        if (replays.OtherFailures is [_, ..] others)
+            return new(known, RetestStatus.FailingDifferently, $"Its replay now fails with {string.Join(" and ", others)}.");
+        if (replays.Passes < needed)
         {
-            return new(known, RetestStatus.NotTriggered,
-                "Its replays pass, but they never failed before either, so they cannot show a fix. Run validate to search for it again.");
+            var few = replays.Passes == 0 ? "No replay was conclusive" : $"Only {replays.Passes} of the {needed} required replays passed";
+            return new(known, RetestStatus.NotTriggered, $"{few}: {replays.WhyNoPass.TrimEnd('.')}.");
         }
 
-        if (replays.Passed >= needed)
-        {
-            var before = known.Rate is { Runs: > 0 } rate
-                ? $" Previously it failed in {rate.Failed} of {English.Count(rate.Runs, "run")}." : "";
-            return new(known, RetestStatus.Fixed, $"It passed {English.Count(replays.Passed, "replay")}.{before}");
-        }
-
-        var passed = replays.Passed == 0 ? "No replay was conclusive" : $"Only {replays.Passed} of the {needed} required replays passed";
-        var why = (replays.WhyNotTriggered ?? "the time was up").TrimEnd('.');
-        return new(known, RetestStatus.NotTriggered, $"{passed}: {why}.");
+        var passed = $"It passed {English.Count(replays.Passes, "replay")}";
+        if (all.HasFailed(known))
+            return new(known, RetestStatus.NotTriggered, $"{passed}, which shows no fix, because it has failed on this very build.");
+        if (known.NeverReproduced)
+            return new(known, RetestStatus.NotTriggered, $"{passed}, but none failed before either. Run validate to search for it again.");
+        var before = known.Rate is { Runs: > 0 } rate
+            ? $" Previously it failed in {rate.Failed} of {English.Count(rate.Runs, "run")}."
+            : "";
+        return new(known, RetestStatus.Fixed, $"{passed}.{before}");
     }
 }

@@ -10,7 +10,7 @@ namespace RaftTorture.Campaigns;
 /// <param name="Missed">What its test was meant to have, but did not.</param>
 public sealed record RunConditions(IReadOnlyList<string> Had, IReadOnlyList<string> Missed)
 {
-    internal const string Power = "power", Snapshot = "snapshot", Shutdown = Fault.Shutdown.Name;
+    internal const string Power = Reproducer.PowerCut, Snapshot = "snapshot", Shutdown = Fault.Shutdown.Name;
 
     /// <summary>The fault families, and a shutdown that the node has completed.</summary>
     internal static IEnumerable<string> Names => Enum.GetValues<FaultKind>().Select(kind => kind.Word()).Append(Shutdown);
@@ -41,7 +41,7 @@ public sealed record RunConditions(IReadOnlyList<string> Had, IReadOnlyList<stri
     }
 
     /// <summary>Explains why a replay that has passed under these conditions shows no fix; null if it counts.</summary>
-    internal string? WhyNotEnoughFor(KnownFinding known)
+    internal string? WhyNotEnoughFor(Reproducer known)
     {
         var lacking = (known.Needs ?? AssumedNeeds(known.Trigger))
             .FirstOrDefault(need => Missed.Contains(need) || (need != Shutdown && !Had.Contains(need)));

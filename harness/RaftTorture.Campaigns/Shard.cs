@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Security.Cryptography;
-using System.Text;
 using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Plans;
@@ -20,11 +18,15 @@ public sealed record Shard(int Index, int Count)
     /// <summary>The ids of its activities. Each shard counts the steps of its own, so no fault class is in two of them.</summary>
     internal IEnumerable<string> Activities => Share([.. Activity.All.Select(activity => activity.Id)]);
 
-    /// <summary>Whether this shard runs a case. Every shard runs <c>target check</c>.</summary>
-    public bool Has(CampaignCase each) => each.Method == Method.Check || each.Turn % Count == Index - 1;
+    /// <summary>Whether this shard runs a case of a campaign.</summary>
+    public bool Has(CampaignCase each) => each.Turn % Count == Index - 1;
 
-    /// <summary>Whether this shard tests a crash point. Each shard records its own list, so a position in it would not do.</summary>
-    public bool HasPoint(string trigger) => BitConverter.ToUInt32(SHA256.HashData(Encoding.UTF8.GetBytes(trigger))) % Count == Index - 1;
+    /// <summary>The names of its operation tests.</summary>
+    internal IEnumerable<string> Operations => OperationTest.Names.Where((_, n) => n % Count == Index - 1);
+
+    /// <summary>Returns the findings that it replays. Those with the same test stay together.</summary>
+    internal IEnumerable<Reproducer> ShareOf(IEnumerable<Reproducer> known) =>
+        known.GroupBy(each => each.Test).Where((_, n) => n % Count == Index - 1).SelectMany(same => same);
 
     /// <summary>
     /// Reads <c>index/count</c>. The index counts from 1, or from 0 as some schedulers do: the last of four is <c>4/4</c> or <c>0/4</c>.

@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
 
 namespace RaftTorture.Campaigns;
 
@@ -25,6 +26,8 @@ public sealed record SystemCount(
     public string? FirstUnknown { get; private init; }
 
     public string Name => NameOf(World, System, IsControl);
+
+    public static string NameOf(Reproducer finding) => NameOf(finding.World, finding.System, isControl: false);
 
     internal static string NameOf(string world, string system, bool isControl) => $"{system} in {world}{(isControl ? " (control)" : "")}";
 

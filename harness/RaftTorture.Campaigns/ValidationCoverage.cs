@@ -8,37 +8,31 @@ using static RaftTorture.Campaigns.English;
 namespace RaftTorture.Campaigns;
 
 /// <summary>What the methods of a validation have tested, summed over their cases. Replays of known findings do not count.</summary>
-internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<Method, CaseResult> results, ValidationLedger ledger)
+internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<Method, CaseResult> results, ValidationResults ledger)
 {
     /// <summary>The label of a step that passed, in the output of <c>target check</c>.</summary>
     public const string PassedStep = "ok   ";
 
     public ILookup<Method, CaseResult> Results => results;
 
-    public IReadOnlyList<TestedItem> Rules => field ??= Merge(Method.Rules);
+    public IReadOnlyList<SubjectStatus> Rules => field ??= Merge(Method.Rules);
 
-    /// <summary>The test cases of rules that have passed, and have not been inconclusive since.</summary>
-    public IEnumerable<TestResult> PassedRuleCases => ledger[Method.Rules].Entries.Where(entry =>
-        entry.Outcome is TrialOutcome.Passed { CountsForSubject: true }
-        && ledger[Method.Rules].InconclusiveOf(entry.Subject).All(open => open.Trial != entry.Trial));
-
-    public IReadOnlyList<TestedItem> Activities => field ??= Merge(Method.Fuzz);
+    public IReadOnlyList<SubjectStatus> Activities => field ??= Merge(Method.Fuzz);
 
     /// <summary>A row for each operation test of the shard, including those that never started.</summary>
-    public IReadOnlyList<TestedItem> Operations { get; init; } = [];
-
-    public IReadOnlyList<TestedItem> CrashPoints => field ??= Merge(Method.Points);
+    public IReadOnlyList<SubjectStatus> Operations =>
+        field ??= plan.Methods!.Contains(Method.Operations) ? [.. part.Operations.Select(StatusOfOperation)] : [];
 
     /// <summary>The situations of all real-time tests, each as often as it was listed.</summary>
     public IEnumerable<SituationCoverage> Situations => ResultsOf(Method.Run).SelectMany(result => result.Coverage ?? []);
 
     /// <summary>The result of <c>target check</c> if it could not start or reach the cluster. Nothing else has run then.</summary>
     public CaseResult? FailedCheck => results[Method.Check].FirstOrDefault(result =>
-        result.Details is not { IsInterrupted: true } && (result.Validity == Validity.Unknown || result.Details is { IsUnusable: true }));
+        !result.IsInterrupted && (result.Validity == Validity.Unknown || result.IsUnusable) && !IsRetried(result));
 
     /// <summary>The output of <c>target check</c> without the steps that passed, if a step failed that is not a finding.</summary>
-    public IReadOnlyList<string> CheckLines => (FailedCheck ?? results[Method.Check].FirstOrDefault())?.Details?.Items
-        .Select(item => item.Why).Where(line => !line.StartsWith(PassedStep, StringComparison.Ordinal)).ToList() ?? [];
+    public IReadOnlyList<string> CheckLines => (FailedCheck ?? results[Method.Check].FirstOrDefault())?.Output
+        .Where(line => !line.StartsWith(PassedStep, StringComparison.Ordinal)).ToList() ?? [];
 
     /// <summary>How many single faults have taken effect; null if the search has not yet counted the steps of any activity.</summary>
     public int? FaultsTried => Activities.Sum(item => item.Accidents.Values.Sum()) is var tried
@@ -53,7 +47,7 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
     public KnownBugCoverage KnownBugs => KnownBugCoverage.Count(Activities.SelectMany(item => item.KnownBugs?.Values ?? []));
 
     /// <summary>The settings of the target file that lockstep has ignored.</summary>
-    public IEnumerable<string> Notices => results.SelectMany(same => same).SelectMany(each => each.Details?.Warnings ?? []).Distinct();
+    public IEnumerable<string> Notices => results.SelectMany(same => same).SelectMany(each => each.Warnings).Distinct();
 
     /// <summary>The methods that could not run, each with the reason.</summary>
     public IEnumerable<(Method Method, string Why)> Skipped =>
@@ -61,7 +55,7 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
 
     /// <summary>Each test that was inconclusive, and whether it still is.</summary>
     public IEnumerable<(string Why, bool IsOpen)> InconclusiveTests =>
-        from tests in ValidationLedger.MainMethods.Append(Method.Operations).Select(method => ledger[method])
+        from tests in ValidationResults.MainMethods.Append(Method.Operations).Select(method => ledger[method])
         from entry in tests.Entries.Where(each => each.Outcome is TrialOutcome.Inconclusive).DistinctBy(each => (each.Subject, each.Trial))
         select (((TrialOutcome.Inconclusive)entry.Outcome).Why,
             tests.InconclusiveOf(entry.Subject).Any(open => open.Trial == entry.Trial));
@@ -71,7 +65,16 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
         && (items.Exists(item => item.Validity != Validity.Unknown) || items.TrueForAll(IsLate));
 
     /// <summary>The results of a method, without the cases that could not run.</summary>
-    public IReadOnlyList<CaseResult> ResultsOf(Method method) => [.. results[method].Where(each => each.Details?.IsLeftOut != true)];
+    public IReadOnlyList<CaseResult> ResultsOf(Method method) => [.. results[method].Where(each => !each.IsLeftOut)];
+
+    public IReadOnlyList<SubjectStatus> SubjectsOf(Method method) => method switch
+    {
+        Method.Rules => Rules,
+        Method.Fuzz => Activities,
+        Method.Operations => Operations,
+        Method.Points => Merge(Method.Points),
+        _ => [],
+    };
 
     /// <summary>Returns what a search that starts now must know about each activity.</summary>
     public Dictionary<string, ActivityMemory> Memory() => part.Activities.ToDictionary(id => id, id =>
@@ -102,16 +105,27 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
     }
 
     /// <summary>Whether only the time limit has kept a test from being decided.</summary>
-    public static bool IsLate(TestedItem item) =>
+    public static bool IsLate(SubjectStatus item) =>
         item is { Validity: Validity.Unknown, LackedTime: true, Obstacle: null, FailedSetup: null };
+
+    /// <summary>Whether the process of a case has failed for the first time, so that a retry decides.</summary>
+    private static bool IsRetried(CaseResult result) => result is { IsHarnessFailure: true, Ran.RetryOf: null };
+
+    private SubjectStatus StatusOfOperation(string name)
+    {
+        if (results[Method.Operations].LastOrDefault(each => each.Ran!.Operation == name) is { } result)
+            return result.Subjects is [var status, ..] ? status : new(name, result.Validity, result.Sentence);
+        return plan.SkippedOperations?.GetValueOrDefault(name) is { } why ? new(name, Validity.Unknown, why) { IsSkipped = true }
+            : new(name, Validity.Unknown, "the validation ended before this test could start") { LackedTime = true };
+    }
 
     /// <summary>
     /// Merges the results of each item across all cases. The most conclusive case gives the reason, and the ledger the verdict.
     /// </summary>
-    private TestedItem[] Merge(Method method) =>
-        [.. results[method].SelectMany(result => result.Details?.Items ?? []).GroupBy(item => item.Name).Select(e => Merge(method, e))];
+    private SubjectStatus[] Merge(Method method) =>
+        [.. results[method].SelectMany(result => result.Subjects).GroupBy(item => item.Name).Select(e => Merge(method, e))];
 
-    private TestedItem Merge(Method method, IGrouping<string, TestedItem> same)
+    private SubjectStatus Merge(Method method, IGrouping<string, SubjectStatus> same)
     {
         var best = same.MaxBy(item => (item.Validity == Validity.Invalid, item.HasPassed, item.IsSkipped, !item.LackedTime))!;
         if (best.Validity != Validity.Invalid && method != Method.Points)
@@ -139,7 +153,7 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
                 : same.Select(item => item.Coverage).Where(each => each?.All > 0).MinBy(each => each!.Open),
             Classes = classes,
             KnownBugs = MergeStates(same.Select(item => item.KnownBugs)),
-            Counted = same.Select(item => item.Counted).FirstOrDefault(steps => steps is not null),
+            Counted = same.Select(item => item.Counted).LastOrDefault(steps => steps is not null),
             LackedTime = same.All(item => item.LackedTime),
             Accidents = hits.ToDictionary(),
             Pairs = pairs,

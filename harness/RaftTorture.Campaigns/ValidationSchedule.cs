@@ -15,21 +15,20 @@ public interface ICaseSchedule
     /// <summary>Whether a case that is running must be interrupted. Called from any thread.</summary>
     bool MustEnd(CampaignCase each);
 
-    /// <returns>The line for the journal; null for none.</returns>
-    CaseResult? Add(CampaignCase each, CaseResult result);
+    /// <returns>The line for the journal.</returns>
+    CaseResult Add(CampaignCase each, CaseResult result);
 }
 
-/// <summary>Fits the cases of a <see cref="Validation"/> into its budget.</summary>
+/// <summary>Chooses the cases of a <see cref="Validation"/> from its results so far, and fits them into its budget.</summary>
 /// <remarks>
-/// One search runs from <c>target check</c> to the end of the budget. The finite lists run beside it, in this order: the replays of known
-/// findings, the rules, and the crash points. Real-time tests then use their slots. The operation tests run early, one at a time. The
-/// repeat of an inconclusive test runs alone, so the search ends early enough for it.
-/// With one job, the rules run first and the search last.
+/// One search runs from <c>target check</c> to the end of the budget. Beside it run the replays of known findings, the rules, and then
+/// real-time tests. Comparisons with the baseline come before new tests. The operation tests run early, one at a time. The repeat of an
+/// inconclusive test runs alone, so the search ends early enough for it. With one job, the rules run first and the search last.
 /// </remarks>
 public sealed class ValidationSchedule : ICaseSchedule
 {
     /// <summary>About how long a case needs to start. A real-time test needs at least this long besides its faults.</summary>
-    private const int OverheadSeconds = 15;
+    internal const int OverheadSeconds = 15;
 
     /// <summary>The most time that is reserved for the end of a real-time test, so that one slow test cannot rule out all others.</summary>
     private const int LongOverheadSeconds = 60;
@@ -45,33 +44,23 @@ public sealed class ValidationSchedule : ICaseSchedule
     /// <summary>The share of the budget by which it may be exceeded. The search uses it to repeat its last episodes.</summary>
     private const double Overtime = 0.03;
 
-    /// <summary>The share of the jobs' time after which no further operation test begins, if it would keep another case waiting.</summary>
-    private const double OperationsShare = 0.1;
-
     private readonly CampaignPlan _plan;
     private readonly Shard _shard;
     private readonly Func<TimeSpan> _clock;
     private readonly TimeSpan _before;
     private readonly List<CaseResult> _results;
-    private readonly List<CampaignCase> _open;
-    private readonly Queue<CampaignCase> _repeats = new();
-    private readonly HashSet<int> _retried = [];
-    private readonly HashSet<string> _replayed = [];
-    private readonly List<KnownFinding> _runReplays = [];
     private volatile ValidationSummary _summary;
     private volatile int _reservedSeconds;
-    private int _runOverheadSeconds = OverheadSeconds;
+    private int _nextNumber;
 
     /// <param name="results">The results in the journal. The budget continues from the time that they have used.</param>
     /// <param name="clock">Returns the time since the schedule was created.</param>
     public ValidationSchedule(CampaignPlan plan, Shard shard, IEnumerable<CaseResult> results, Func<TimeSpan> clock)
     {
         (_plan, _shard, _clock, _results) = (plan, shard, clock, [.. results]);
-        _before = TimeSpan.FromSeconds(_results.Max(result => result.Details?.SpentSeconds) ?? 0);
+        _before = TimeSpan.FromSeconds(_results.Max(result => (double?)result.SpentSeconds) ?? 0);
+        _nextNumber = _results.Max(result => (int?)result.Case + 1) ?? 0;
         _summary = Summarize();
-        _open = [.. _summary.Cases.Where(each => each.Result is null or { Details.IsInterrupted: true }).Select(each => each.Case)];
-        var search = _open.Find(IsSearch);
-        _open.RemoveAll(each => IsSearch(each) ? each != search : plan.SkippedOperations?.ContainsKey(each.Operation ?? "") is true);
     }
 
     /// <summary>
@@ -88,9 +77,14 @@ public sealed class ValidationSchedule : ICaseSchedule
 
     private ValidationCoverage Coverage => _summary.Coverage;
 
-    private ValidationVerdict Verdict => _summary.Verdict;
+    private IEnumerable<CaseResult> Finished => _results.Where(result => result is { IsInterrupted: false, HasOnlyBegun: false });
 
     private int RunSeconds => Validation.TimeLimitSeconds(_plan, Method.Run);
+
+    /// <summary>How much longer than its time limit the last real-time test took.</summary>
+    private int RunOverheadSeconds => Coverage.ResultsOf(Method.Run) is [.., { Ran.TimeLimitSeconds: { } limit } last]
+        ? Math.Clamp((int)last.Seconds - limit, OverheadSeconds, LongOverheadSeconds)
+        : OverheadSeconds;
 
     private double BudgetSeconds => 60.0 * _plan.BudgetMinutes;
 
@@ -102,9 +96,20 @@ public sealed class ValidationSchedule : ICaseSchedule
     private int SpareSeconds =>
         (int)SecondsLeft - _reservedSeconds - (IsSearchWaiting ? Validation.TimeLimitSeconds(_plan, Method.Fuzz) : 0);
 
-    private bool IsSearchWaiting => ExtraSlots == 0 && Next(Method.Fuzz) is not null;
+    private bool IsSearchWaiting => ExtraSlots == 0 && MayRun(Method.Fuzz) && CountOf(Method.Fuzz) == 0;
 
     private bool RunsSideBySide => WorldCatalog.Find(_plan.Worlds[0]).RunsSideBySide;
+
+    /// <summary>Whether real-time tests have ended, but none has had a result yet, which the verdict requires.</summary>
+    private bool LacksRun => CountOf(Method.Run) > 0 && !SoFar.Results[Method.Run].HasDecidedSubject
+        && !SoFar.HasBlamed && !SoFar.Obligations.IsExpectedGap(Method.Run);
+
+    /// <summary>The single tests that were inconclusive, and must be repeated alone.</summary>
+    private IEnumerable<CampaignCase> Repeats =>
+        from line in Finished
+        where line is { IsHarnessFailure: false, Ran: { IsRepeat: false, IsComparison: false } each } && IsOneTest(each)
+        where line.IsInconclusive && !IsRetried(line)
+        select line.Ran! with { IsRepeat = true, RetryOf = line.Case };
 
     /// <summary>Whether a finding is new, and only paced runs have hit it.</summary>
     public static bool NeedsShrinking(Finding finding) =>
@@ -113,21 +118,22 @@ public sealed class ValidationSchedule : ICaseSchedule
 
     public CampaignCase? TakeNext(IReadOnlyCollection<CampaignCase> running, int limit)
     {
-        if (running.Count == 0 && _repeats.TryDequeue(out var repeat) && !MustEnd(repeat))
-            return repeat;
-        if (Coverage.FailedCheck is not null || running.Any(each => each.Method == Method.Check || each.IsRepeat))
+        if (running.Any(each => each is { Method: Method.Check, Known: null } or { IsRepeat: true }))
             return null;
-        while (Choose(running, limit) is { } next)
+        if (Candidates(running, limit).FirstOrDefault(each => each is not null && !MustEnd(each)) is not { } next)
+            return null;
+        return next with
         {
-            _open.Remove(next);
-            if (!MustEnd(next) && Fit(next) is { } fitted)
-                return fitted with { StartSeconds = Elapsed.TotalSeconds };
-        }
-
-        return null;
+            Number = _nextNumber++,
+            StartSeconds = Elapsed.TotalSeconds,
+            Compared = next.Method == Method.Fuzz && _plan.Baseline is not null
+                ? Trend.Compact([.. _plan.Earlier ?? [], .. SoFar.Replays.Current])
+                : [],
+        };
     }
 
-    public bool MustEnd(CampaignCase each) => SecondsLeft < -OvertimeSeconds || (each.Known is null && Verdict.HasStopped)
+    public bool MustEnd(CampaignCase each) => SecondsLeft < -OvertimeSeconds
+        || (SoFar.HasStopped && (each.Known is null || each.IsComparison))
         || (each is { Method: Method.Rules, Known: null } && _reservedSeconds > 0 && SecondsLeft < _reservedSeconds);
 
     /// <summary>
@@ -136,70 +142,56 @@ public sealed class ValidationSchedule : ICaseSchedule
     public SweepOrders OrdersFor(IReadOnlyCollection<CampaignCase> running)
     {
         // An expected finding that is fixed must not absorb a new one, so its replay must end before failures are compared with it.
-        var pending = _open.Concat(running).SelectMany(each => each.Replays.Append(each.Known)).OfType<KnownFinding>()
-            .Where(known => known.Method == Method.Fuzz && Triggers.ParseId(known.Signature) is not null && !SoFar.IsDecided(known));
+        var pending = running.SelectMany(each => each.Replays).Concat(ReplaySchedule.InLockstep(Method.Fuzz)?.Replays ?? [])
+            .Where(known => known.Method == Method.Fuzz && Triggers.ParseId(known.Id) is not null && !SoFar.IsDecided(known));
         return new()
         {
-            HasTwoSweeps = running.Count(IsSweep) > 1,
+            HasTwoSweeps = running.Count(each => each.IsSweep) > 1,
             ReservedSeconds = WithOvertime(_reservedSeconds),
             ReservedWithoutShrinkingSeconds = WithOvertime(_reservedSeconds - SecondsForShrinking()),
             RetrySeconds = OvertimeSeconds,
-            Explained = [.. SoFar.ExplainedIds.Except(pending.Select(known => known.Signature))],
-            HasFailed = Verdict.HasUnexpected,
+            Explained = [.. SoFar.ExplainedIds.Except(pending.Select(known => known.Id))],
+            HasFailed = SoFar.HasBlamed,
         };
 
         int WithOvertime(int seconds) => seconds > 0 ? seconds + OvertimeSeconds : 0;
     }
 
-    public CaseResult? Add(CampaignCase each, CaseResult result)
+    public CaseResult Add(CampaignCase each, CaseResult result)
     {
-        var details = result.Details ?? new();
-        var isOneTest = each.Method is Method.Run or Method.Operations || each.Known is not null;
-        var isInconclusive = new Ledger(details.Ledger ?? []).Inconclusive.Any();
-
-        // A search that has worked for a while did not fail because of its setup, and one mishap must not cost the rest of the night.
-        if (IsSearch(each) && result.Seconds > LongOverheadSeconds)
-            _retried.Remove(each.Number);
-        var isRetried = (result.IsHarnessFailure || (isInconclusive && isOneTest)) && !details.IsInterrupted && _retried.Add(each.Number);
-        if (isRetried && result.IsHarnessFailure)
-            _open.Insert(0, each);
-        else if (isRetried)
-            _repeats.Enqueue(each with { IsRepeat = true });
-        if (each is { Method: Method.Run, Known: null, TimeLimitSeconds: { } limit })
-            _runOverheadSeconds = Math.Clamp((int)result.Seconds - limit, OverheadSeconds, LongOverheadSeconds);
-
         // A test that was stopped before its final reads proves nothing, unless it is invalid or inconclusive.
-        var hasNoResult = details.IsInterrupted && result.Validity != Validity.Invalid && !isInconclusive;
-        if (hasNoResult && isOneTest)
-            return null;
-        if (hasNoResult && result.Validity == Validity.Unknown && MustEnd(each) && !Verdict.HasStopped)
+        var hasNoResult = result is { IsInterrupted: true, Validity: not Validity.Invalid, IsInconclusive: false };
+        var isVoid = hasNoResult && (IsOneTest(each) || result.Tests is []) && !result.Tests.Any(test => test.Failure is not null);
+        if (hasNoResult && result.Validity == Validity.Unknown && MustEnd(each) && !SoFar.HasStopped)
             result = result with { Sentence = "the time was up; increase --budget" };
-        details = details with
+        _results.Add(result with
         {
-            IsInterrupted = isRetried || (details.IsInterrupted && !MustEnd(each)),
+            Ran = each.WithoutHints(),
+            Tests = isVoid ? [] : result.Tests,
+            IsInterrupted = isVoid || (result.IsInterrupted && !MustEnd(each)),
             SpentSeconds = Elapsed.TotalSeconds,
-        };
-        _results.Add((result with { Details = details }).After(_results, keepsItems: IsSweep(each)));
+        });
         _summary = Summarize();
-        var limits = _repeats.Select(SecondsOfRepeat).DefaultIfEmpty(Verdict.LacksRun ? RunSeconds + _runOverheadSeconds : 0);
-        _reservedSeconds = limits.Sum() + SecondsForShrinking();
-        return _results[^1];
 
         // The time limit of a case that replays findings is far longer than a replay.
-        int SecondsOfRepeat(CampaignCase repeat) => Math.Min(repeat.TimeLimitSeconds!.Value, RunSeconds) + _runOverheadSeconds;
+        var limits = Repeats.Select(repeat => Math.Min(repeat.TimeLimitSeconds!.Value, RunSeconds) + RunOverheadSeconds);
+        _reservedSeconds = limits.DefaultIfEmpty(LacksRun ? RunSeconds + RunOverheadSeconds : 0).Sum() + SecondsForShrinking();
+        return _results[^1];
     }
 
-    private static bool IsSweep(CampaignCase each) => each.Method is Method.Rules or Method.Fuzz;
+    private ReplaySchedule ReplaySchedule => new(SoFar, Elapsed.TotalSeconds);
 
-    private static bool IsSearch(CampaignCase each) => each is { Method: Method.Fuzz, Known: null };
+    private static bool IsOneTest(CampaignCase each) => each.Method is Method.Run or Method.Operations || each.Known is not null;
 
     private ValidationSummary Summarize() => new(_plan, _shard, new CampaignResults(_results, [], []));
 
-    /// <summary>The next case of a method that replays nothing; null if there is none, or if the method cannot run here.</summary>
-    private CampaignCase? Next(Method method) => Coverage.Skipped.Any(each => each.Method == method) ? null
-        : _open.Find(each => each.Method == method && each.Known is null);
+    private bool IsRetried(CaseResult line) => Finished.Any(other => other.Ran!.RetryOf == line.Case);
 
-    private int CountOf(Method method) => Coverage.ResultsOf(method).Count(result => result.Details is not { IsInterrupted: true });
+    private bool MayRun(Method method) =>
+        !_plan.IsRetest && _plan.Methods!.Contains(method) && Coverage.Skipped.All(each => each.Method != method);
+
+    /// <summary>How many cases of a method have come to their end, besides replays.</summary>
+    private int CountOf(Method method) => Finished.Count(line => line.Ran!.Method == method && line.Ran.Known is null);
 
     /// <summary>
     /// No time is reserved while there are explained findings, which are fixed first and may be the cause. Nor is it while rules lack time:
@@ -213,67 +205,148 @@ public sealed class ValidationSchedule : ICaseSchedule
         return isWanted && seconds >= MinShrinkSeconds ? (int)seconds : 0;
     }
 
-    private CampaignCase? Choose(IReadOnlyCollection<CampaignCase> running, int limit)
+    /// <summary>Lists the cases that could start now, the most urgent first. An entry is null if there is none of its kind.</summary>
+    private IEnumerable<CampaignCase?> Candidates(IReadOnlyCollection<CampaignCase> running, int limit)
     {
-        if (_open.Find(each => each.Method == Method.Check) is { } check)
-            return running.Count == 0 ? check : null;
-        if (ExtraSlots > 0 && Next(Method.Fuzz) is { } search)
-            return search;
+        var (retries, replays) = (Retries(running).ToList(), ReplaySchedule);
+        yield return retries.Find(each => each is { Method: Method.Check, Known: null });
+        yield return MayRun(Method.Check) && CountOf(Method.Check) == 0 ? Create(Method.Check) : null;
+        yield return running.Count == 0 ? Repeats.FirstOrDefault() : null;
+        if (Coverage.FailedCheck is not null)
+        {
+            yield return running.Count == 0 ? replays.Comparison(Method.Check, running) : null;
+            yield break;
+        }
+
+        var search = running.Any(each => each.IsSearch) ? null : NextSearch(retries.Find(each => each.IsSearch));
+        yield return ExtraSlots > 0 ? search : null;
         var slots = limit + Math.Min(ExtraSlots, 1);
         var hasRoom = running.Count(each => each.Method != Method.Operations || ExtraSlots < 2) < slots;
-        var mayRunInRealTime = running.All(each => IsSweep(each) || (RunsSideBySide && each.Method != Method.Points));
-        if ((hasRoom || ExtraSlots == 2) && mayRunInRealTime && NextOperation(running, slots) is { } operation)
-            return operation;
-        if (!hasRoom || (_repeats.Count > 0 && !running.Any(IsSweep)))
-            return null;
+        var mayRunInRealTime = RunsSideBySide || running.All(each => each.IsSweep);
+        yield return (hasRoom || ExtraSlots == 2) && mayRunInRealTime ? NextOperation(running, slots) : null;
+        if (!hasRoom || (Repeats.Any() && running.Count > 0 && !running.Any(each => each.IsSweep)))
+            yield break;
 
         // The memory beside the search is enough for another sweep or for the real-time tests.
-        var hasOtherSweep = running.Any(each => IsSweep(each) && !IsSearch(each));
-        var replay = _open.Find(each => each.Known is not null && (IsSweep(each) ? !hasOtherSweep : mayRunInRealTime));
-        if (replay is not null || hasOtherSweep)
-            return replay;
-        var hasRun = CountOf(Method.Run) > 0 || running.Any(each => each is { Method: Method.Run, Known: null });
-        return NextRules(isRunDue: !hasRun && Next(Method.Run) is not null)
-            ?? (mayRunInRealTime ? NextInRealTime(running, hasRun) : null)
-            ?? (running.Count == 0 ? Next(Method.Fuzz) : null);
+        var hasOtherSweep = running.Any(each => each is { IsSweep: true, IsSearch: false });
+        CampaignCase?[] urgent =
+        [
+            .. retries.Where(each => !each.IsSearch), replays.InLockstep(Method.Rules), replays.InLockstep(Method.Fuzz),
+            replays.Comparison(Method.Check, running), replays.Comparison(Method.Rules, running), replays.InRealTime(running),
+        ];
+        foreach (var each in urgent.OfType<CampaignCase>())
+            yield return (each.IsSweep ? !hasOtherSweep : mayRunInRealTime) ? each : null;
+        if (hasOtherSweep)
+            yield break;
+        var isRunDue = MayRun(Method.Run) && CountOf(Method.Run) == 0 && !running.Any(each => each is { Method: Method.Run, Known: null });
+        yield return NextRules(isRunDue);
+        yield return mayRunInRealTime ? NextInRealTime(running, isRunDue) : null;
+        yield return running.Count == 0 ? search : null;
+    }
+
+    /// <summary>
+    /// The cases whose process has failed, and that get another attempt. A search that has worked for a while always gets one, because a
+    /// mishap must not cost the rest of the night.
+    /// </summary>
+    private IEnumerable<CampaignCase> Retries(IReadOnlyCollection<CampaignCase> running) =>
+        from line in Finished
+        where line.IsHarnessFailure && !IsRetried(line) && running.All(each => each.RetryOf != line.Case)
+        where line.Ran!.RetryOf is null || (line.Ran.IsSearch && line.Seconds > LongOverheadSeconds)
+        select line.Ran! with { RetryOf = line.Case };
+
+    /// <param name="attempt">How many cases of its method this shard has begun. Each gets a seed that no other shard has.</param>
+    private CampaignCase Create(Method method, int attempt = 0) =>
+        new(0, _plan.Worlds[0], _plan.Systems[0], null, null, _plan.FirstSeed + ((long)attempt * _shard.Count) + _shard.Index - 1)
+        {
+            Method = method,
+            TimeLimitSeconds = Validation.TimeLimitSeconds(_plan, method),
+            Part = _shard == Shard.Whole ? null : _shard,
+            WritesBack = SoFar.Findings.Any(each => Triggers.SuggestsWriteBack(each.Example.Id, each.Trigger?.Classes ?? default)),
+        };
+
+    /// <summary>Gives the search the rest of the time, and its state if it was interrupted.</summary>
+    private CampaignCase? NextSearch(CampaignCase? retry)
+    {
+        var isWanted = MayRun(Method.Fuzz) && (CountOf(Method.Fuzz) == 0 || retry is not null);
+        return !isWanted ? null : Create(Method.Fuzz) with
+        {
+            RetryOf = retry?.RetryOf,
+            TimeLimitSeconds = Math.Max(OverheadSeconds, (int)SecondsLeft + OvertimeSeconds),
+            Tried = [.. TriedFaults.Episodes(_plan.Tried), .. Coverage.Activities.SelectMany(activity => activity.Tried)],
+            Memory = Coverage.Memory(),
+        };
     }
 
     private CampaignCase? NextOperation(IReadOnlyCollection<CampaignCase> running, int slots)
     {
-        var delaysOthers = ExtraSlots < 2 || !RunsSideBySide;
-        var hasHadShare = Coverage.Results[Method.Operations].Sum(each => each.Seconds) > OperationsShare * slots * BudgetSeconds;
-        var delaysRules = slots == 1 && CountOf(Method.Rules) == 0 && Next(Method.Rules) is not null;
-        var mustWait = delaysRules || (delaysOthers && hasHadShare) || running.Any(each => each.Method == Method.Operations);
-        return SpareSeconds <= 0 || mustWait ? null : _open.Find(each => each.Method == Method.Operations);
+        var delaysRules = slots == 1 && MayRun(Method.Rules) && CountOf(Method.Rules) == 0;
+        if (!MayRun(Method.Operations) || SpareSeconds <= 0 || delaysRules || running.Any(each => each.Method == Method.Operations))
+            return null;
+        var done = Finished.Select(line => line.Ran!.Operation).Concat(_plan.SkippedOperations?.Keys ?? []);
+        return _shard.Operations.Except(done).FirstOrDefault() is { } name ? Create(Method.Operations) with { Operation = name } : null;
     }
 
     /// <summary>
-    /// The first case of the rules starts however late it is. Undecided rules are retried after the first real-time test.
+    /// The first case of the rules starts however late it is. Further ones come after the first real-time test, and have only the
+    /// undecided rules, because rules hardly depend on the seed.
     /// </summary>
-    private CampaignCase? NextRules(bool isRunDue) =>
-        CountOf(Method.Rules) == 0
-        || (CountOf(Method.Rules) <= MaxRetriesOfRules && !isRunDue && SpareSeconds > OverheadSeconds && OpenRules() is [_, ..])
-            ? Next(Method.Rules)
-            : null;
+    private CampaignCase? NextRules(bool isRunDue)
+    {
+        var (attempts, settled) = (CountOf(Method.Rules), SoFar.Obligations.SettledRuleCases.ToList());
+        string[] open = [.. SoFar.Obligations.OpenRules.Where(rule => !SoFar.HasBlamed || LackedTime(rule))];
+
+        // A failure ends the tests of its rule, so each case that an open bug has ended needs one more attempt.
+        var retries = MaxRetriesOfRules + settled.Where(each => each.Failure is not null && open.Contains(each.Subject))
+            .DistinctBy(each => (each.Subject, each.Trial)).CountBy(each => each.Subject).Select(each => each.Value).DefaultIfEmpty().Max();
+        if (!MayRun(Method.Rules) || (attempts > 0 && (attempts > retries || isRunDue || SpareSeconds <= OverheadSeconds || open is [])))
+            return null;
+        var (each, isFirst) = (Create(Method.Rules, attempts), attempts == 0 || Coverage.Rules.Count == 0);
+        var wanted = isFirst && isRunDue ? (FirstRunShare * BudgetSeconds) - Elapsed.TotalSeconds
+            : isFirst || open.Any(LackedTime) ? SpareSeconds
+            : Math.Max(LongOverheadSeconds, each.TimeLimitSeconds!.Value * open.Length / Rule.All.Length);
+        return each with
+        {
+            Rules = isFirst ? null : open,
+            Passed = isFirst ? [] : [.. settled.Where(test => open.Contains(test.Subject)).Select(test => test with { Evidence = null })],
+            Tried = TriedTests.RulesAfter(SoFar),
+            TimeLimitSeconds = Math.Max(OverheadSeconds, (int)Math.Min(wanted, SpareSeconds)),
+        };
+
+        bool LackedTime(string rule) => Coverage.Rules.Any(status => status.Name == rule && status.LackedTime);
+    }
 
     /// <summary>
     /// The first test starts however late it is. Once one has passed, another starts only if it can finish and be repeated, because an
     /// inconclusive test at the very end would leave the verdict unknown.
     /// </summary>
-    private CampaignCase? NextInRealTime(IReadOnlyCollection<CampaignCase> running, bool hasRun)
+    private CampaignCase? NextInRealTime(IReadOnlyCollection<CampaignCase> running, bool isRunDue)
     {
-        var isRunning = running.Any(each => each.Method == Method.Run);
-        var needed = RunSeconds + _runOverheadSeconds;
-        if (!hasRun && Next(Method.Run) is { } first)
-            return first;
-        if (Verdict.LacksRun)
-            return !isRunning && SpareSeconds + needed >= _runOverheadSeconds + Math.Min(RunSeconds, OverheadSeconds)
-                ? Next(Method.Run) : null;
-        if (SpareSeconds < 2 * needed)
-            return null;
-        if (Next(Method.Points) is { } points)
-            return isRunning ? null : points;
-        return (isRunning || IsSearchWaiting) && !RunsCoverMore() ? null : Next(Method.Run);
+        var (isRunning, needed) = (running.Any(each => each.Method == Method.Run), RunSeconds + RunOverheadSeconds);
+        if (isRunDue)
+            return CreateRun(running);
+        if (SecondsLeft >= needed && ReplaySchedule.Comparison(Method.Run, running) is { } comparison)
+            return comparison;
+        var fits = LacksRun
+            ? !isRunning && SpareSeconds + needed >= RunOverheadSeconds + Math.Min(RunSeconds, OverheadSeconds)
+            : SpareSeconds >= 2 * needed && (!(isRunning || IsSearchWaiting) || RunsCoverMore());
+        return fits && MayRun(Method.Run) ? CreateRun(running) : null;
+    }
+
+    private CampaignCase CreateRun(IReadOnlyCollection<CampaignCase> running)
+    {
+        var seeds = Finished.Select(line => line.Ran!).Concat(running).Where(each => each is { Method: Method.Run, Known: null });
+        var taken = seeds.Select(each => each.Seed).ToHashSet();
+        var each = Enumerable.Range(0, taken.Count + 1).Select(attempt => Create(Method.Run, attempt))
+            .First(run => !taken.Contains(run.Seed));
+        var turn = (int)(each.Seed - _plan.FirstSeed);
+        return each with
+        {
+            Workload = Validation.LoadOf(_plan, turn)?.Workload,
+            Nemesis = Validation.LoadOf(_plan, turn)?.Nemesis,
+            Nodes = _plan.SetsNodes ? null : CampaignCase.NodesInTurn(turn).Length,
+            TimeLimitSeconds = Math.Clamp((int)SecondsLeft - RunOverheadSeconds, Math.Min(RunSeconds, OverheadSeconds), RunSeconds),
+            Tried = TriedTests.SituationsAfter(SoFar),
+        };
     }
 
     /// <summary>Whether the last runs have set up a new situation. If not, the search makes better use of the cores.</summary>
@@ -284,89 +357,5 @@ public sealed class ValidationSchedule : ICaseSchedule
 
         static int SituationsOf(IEnumerable<CaseResult> runs) =>
             runs.SelectMany(run => run.Coverage ?? []).Where(each => each.WhyNot is null).DistinctBy(each => each.Name).Count();
-    }
-
-    /// <returns>The case with its time limit and with what is known so far; null if it is skipped.</returns>
-    private CampaignCase? Fit(CampaignCase each)
-    {
-        if (each.Known is { } known)
-            return Coverage.Skipped.Any(e => e.Method == each.Method) ? null
-                : IsSweep(each) ? FitReplays(each) : FitReplayOfRun(each, known);
-        var seconds = Validation.TimeLimitSeconds(_plan, each.Method!.Value);
-        var writesBack = SoFar.Findings.Any(finding => Triggers.SuggestsWriteBack(finding.Example.Id, finding.Trigger?.Classes ?? default));
-        each = each with { TimeLimitSeconds = seconds, Part = SoFar.Part, WritesBack = writesBack };
-        return each.Method switch
-        {
-            Method.Check when _plan.IsRetest && _plan.Known!.Where(e => e.Method == Method.Check).All(SoFar.IsDecided) => null,
-            Method.Fuzz => FitSearch(each),
-            Method.Rules => FitRules(each),
-            Method.Points => each with { TimeLimitSeconds = Math.Min(seconds, SpareSeconds - LongOverheadSeconds) },
-            Method.Run => each with
-            {
-                TimeLimitSeconds = Math.Clamp((int)SecondsLeft - _runOverheadSeconds, Math.Min(seconds, OverheadSeconds), seconds),
-                Tried = TriedTests.SituationsAfter(SoFar),
-            },
-            _ => each,
-        };
-    }
-
-    /// <summary>Gives the search the rest of the time, and its state if it was interrupted.</summary>
-    private CampaignCase? FitSearch(CampaignCase each) => CountOf(Method.Fuzz) > 0 && SpareSeconds < LongOverheadSeconds ? null : each with
-    {
-        TimeLimitSeconds = Math.Max(OverheadSeconds, (int)SecondsLeft + OvertimeSeconds),
-        Tried = [.. TriedFaults.Episodes(_plan.Tried), .. Coverage.Activities.SelectMany(activity => activity.Tried)],
-        Memory = Coverage.Memory(),
-    };
-
-    /// <summary>Limits a further case of <c>rules</c> to the undecided rules, because rules hardly depend on the seed.</summary>
-    private CampaignCase FitRules(CampaignCase each)
-    {
-        var isFirst = CountOf(Method.Rules) == 0 || Coverage.Rules.Count == 0;
-        var open = isFirst ? null : OpenRules();
-        var untilRun = CountOf(Method.Run) == 0 && Next(Method.Run) is not null && isFirst
-            ? (FirstRunShare * BudgetSeconds) - Elapsed.TotalSeconds
-            : SpareSeconds;
-        var wanted = open is null || open.Any(LackedTime) ? untilRun
-            : Math.Max(LongOverheadSeconds, each.TimeLimitSeconds!.Value * open.Length / Rule.All.Length);
-        return each with
-        {
-            Rules = open,
-            Passed = [.. Coverage.PassedRuleCases.Where(pass => open?.Contains(pass.Subject) is true)],
-            Tried = TriedTests.RulesAfter(SoFar),
-            TimeLimitSeconds = Math.Max(OverheadSeconds, (int)Math.Min(wanted, SpareSeconds)),
-        };
-    }
-
-    /// <summary>The undecided rules that are tried again. Failed setups are retried only while the verdict is open.</summary>
-    private string[] OpenRules() => [.. Verdict.OpenRules.Where(rule => !Verdict.HasUnexpected || LackedTime(rule))];
-
-    private bool LackedTime(string rule) => Coverage.Rules.Any(item => item.Name == rule && item.LackedTime);
-
-    /// <summary>Gives one case all known findings of its method to replay in parallel. Their other cases are skipped.</summary>
-    private CampaignCase? FitReplays(CampaignCase each)
-    {
-        if (each.Replays.Count > 0)
-            return each; // This is a retry, so the case already has its replays.
-        var own = SoFar.Replayed.Where(known => known.Method is Method.Rules or Method.Fuzz).ToList();
-        KnownFinding[] open =
-            [.. own.Where(known => known.Method == each.Method && !SoFar.IsDecided(known) && _replayed.Add(known.Signature))];
-        var isShared = own.Exists(known => !_replayed.Contains(known.Signature));
-        var seconds = (int)((_plan.IsRetest ? 1 : Validation.ListShare) * BudgetSeconds - Elapsed.TotalSeconds) / (isShared ? 2 : 1);
-        return open is [] || (seconds <= 0 && !Verdict.HasStopped) ? null
-            : each with { Replays = open, TimeLimitSeconds = Math.Max(seconds, OverheadSeconds), Explained = [.. SoFar.ExplainedIds] };
-    }
-
-    private CampaignCase? FitReplayOfRun(CampaignCase each, KnownFinding known)
-    {
-        var sharing = _plan.Known!.Where(known.SharesReplayWith).ToList();
-        var begun = _runReplays.Count(known.SharesReplayWith);
-        var isLate = !_plan.IsRetest && (begun == 0
-            ? Elapsed.TotalSeconds > Validation.ListShare * BudgetSeconds && !Verdict.HasStopped
-            : Elapsed.TotalSeconds > Validation.RepeatShare * Validation.ListShare * BudgetSeconds || Verdict.HasStopped);
-        var isDone = sharing.TrueForAll(SoFar.IsDecided) || begun >= sharing.Max(e => e.PassesLeft ?? 1);
-        if (!_retried.Contains(each.Number) && (isLate || isDone))
-            return null;
-        _runReplays.Add(known);
-        return each with { TimeLimitSeconds = known.TimeLimitSeconds ?? RunSeconds };
     }
 }

@@ -1,4 +1,6 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
+using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Campaigns.English;
 
 namespace RaftTorture.Campaigns;
@@ -6,20 +8,28 @@ namespace RaftTorture.Campaigns;
 /// <summary>What all methods of a validation or a retest have shown together.</summary>
 public sealed record ValidationSummary : CampaignSummary
 {
-    internal ValidationSummary(CampaignPlan plan, Shard shard, CampaignResults journal) : base(plan, shard, journal)
+    private readonly ExpectedFindings _expected;
+
+    internal ValidationSummary(CampaignPlan plan, Shard shard, CampaignResults journal)
+        : this(plan, shard, [.. journal.Verdicts().Values.OrderBy(line => line.Case)], journal)
     {
-        var ended = Cases.Where(each => each.Result is not null).Select(each => (each.Case, Result: each.Result!)).ToList();
-        var lines = journal.Results.Join(ended, line => line.Case, each => each.Case.Number, (line, each) => (each.Case, line));
-        Ledger = new([.. lines], plan.Shards is null ? null : shard, plan.Baseline);
-        Replays = new(ended);
-        var results = ended.Where(each => each.Case.Known is null).ToLookup(each => each.Case.Method!.Value, each => each.Result);
-        Coverage = new(plan, Part ?? Shard.Whole, results, Ledger)
+    }
+
+    private ValidationSummary(CampaignPlan plan, Shard shard, List<CaseResult> lines, CampaignResults journal)
+        : base(plan, shard, lines.Where(HasTested).Select(line => (line.Ran!, (CaseResult?)line)), journal)
+    {
+        (Lines, Results) = (lines, new(plan, lines));
+        var own = lines.Where(
+            line => HasTested(line) && line.Ran!.Known is null && line.Tests.All(test => test.IsReplay || test.Build == plan.Build));
+        Coverage = new(plan, shard, own.ToLookup(line => line.Ran!.Method!.Value), Results);
+        Obligations = new(plan, shard, Results, Coverage);
+        _expected = new(Expected, Results.Occurrences);
+        var failures = Results.Failures.ToLookup(result => result.Failure!.Id);
+        var findings = FindingGroups.ById(Results.Occurrences, journal.Stories).Select(each => each with
         {
-            Operations = [.. Cases.Where(each => each.Case.Operation is not null).Select(e => ToItem(e.Case.Operation!, e.Result))],
-        };
-        Verdict = new(plan, shard, Ledger, Coverage);
-        var findings = FindingGroups.ById(Ledger, journal.Stories)
-            .Select(each => each with { Expected = Verdict.WhyExpected(each.Id), Baseline = Verdict.Baseline?.Of(each.Id) });
+            Expected = _expected.Why(each.Id),
+            Baseline = failures[each.Id].Select(Results.Compare).MinBy(compared => compared?.Status),
+        });
         Entries = [.. ReportEntries.Group(findings)];
         Findings = [.. Entries.SelectMany(entry => entry)];
     }
@@ -35,81 +45,119 @@ public sealed record ValidationSummary : CampaignSummary
     /// <summary>The retest result of each known finding, the worst first.</summary>
     public IEnumerable<RetestResult> Retests =>
         from known in Replayed
-        let id = SeenAs(known.Signature)
-        let result = Retest.Decide(known, Replays.Of(known), Findings.FirstOrDefault(finding => finding.Id == id))
+        let id = SeenAs(known)
+        let seen = Findings.FirstOrDefault(finding => finding.Id == id)
+        let result = Retest.Decide(known, Replays, seen)
+        let isOpenBug = Plan.Baseline is not null && (seen?.Baseline ?? Replays.Compare(known.Test, known.Id)).Status == BaselineStatus.Open
         orderby result.Status
-        select result with { IsExpected = Verdict.WhyExpected(known.Signature) is not null };
+        select result with { IsAccepted = _expected.Why(known.Id) is not null || (isOpenBug && result.Status != RetestStatus.Fixed) };
 
     /// <summary>The unexpected findings that were not known before.</summary>
     public IEnumerable<Finding> NewFindings => Findings.Where(finding => finding.Expected is null)
-        .ExceptBy(Known.SelectMany(known => new[] { known.Signature, SeenAs(known.Signature) }), finding => finding.Id);
+        .ExceptBy(Known.SelectMany(known => new[] { known.Id, SeenAs(known) }), finding => finding.Id);
 
-    /// <summary>The entries that a report shows in full. A retest has a line for each known finding, so it shows only new ids.</summary>
-    public IReadOnlyList<IReadOnlyList<Finding>> DetailedEntries =>
-        [.. Entries.Where(entry => !IsRetest || entry.Any(each => each.Expected is null && Known.All(e => e.Signature != each.Id)))];
+    /// <summary>
+    /// The entries that a report shows in full. A retest has a line for each known finding, so it shows only what is news.
+    /// </summary>
+    public IReadOnlyList<IReadOnlyList<Finding>> DetailedEntries => !IsRetest || Plan.Baseline is not null ? Entries
+        : [.. Entries.Where(entry => entry.Any(each => each.Expected is null && Known.All(known => known.Id != each.Id)))];
 
     /// <summary>Such as "1 finding; 17 rules passed, 210 of 349 fault classes covered, 6 runs valid".</summary>
     public override string Summary =>
         Coverage.FailedCheck is not null && Findings is [] ? "nothing was tested, because target check failed"
         : IsRetest ? Retest.Summarize(Retests) + (NewFindings.Count() is > 0 and var count ? $"; {Count(count, "new finding")}" : "")
-        : SummarizeMethods();
+        : $"{SummarizeFindings()}; {SummarizeMethods()}";
 
-    internal ValidationLedger Ledger { get; }
+    /// <summary>
+    /// The last line of each case, including those on the baseline and those that were interrupted before they had a result.
+    /// </summary>
+    internal IReadOnlyList<CaseResult> Lines { get; }
+
+    internal ValidationResults Results { get; }
 
     internal ValidationCoverage Coverage { get; }
 
-    internal ValidationVerdict Verdict { get; }
+    internal Obligations Obligations { get; }
 
-    internal ReplayTally Replays { get; }
+    internal Replays Replays => Results.Replays;
 
-    internal IReadOnlyList<KnownFinding> Known => Plan.Known ?? [];
+    internal Expectations Expected => Plan.Expected ?? Expectations.None;
+
+    internal IReadOnlyList<Reproducer> Known => Plan.Known ?? [];
 
     /// <summary>The known findings that this shard replays.</summary>
-    internal IReadOnlyList<KnownFinding> Replayed => field ??= Part is null ? Known
-        : [.. Known.Where(known => known.Method == Method.Check || Cases.Any(each => each.Case.Known == known))];
+    internal IReadOnlyList<Reproducer> Replayed => field ??= [.. Shard.ShareOf(Known)];
 
-    /// <summary>The shard whose rules, activities and crash points it tests; null for all. Shards of earlier versions had all.</summary>
-    internal Shard? Part => Plan.Shards is null || Shard == Shard.Whole ? null : Shard;
+    /// <summary>Whether a finding makes the verdict invalid.</summary>
+    internal bool HasBlamed => Findings.Any(finding => finding.IsBlamed);
+
+    /// <summary>Whether a finding has ended the validation, as the user had asked.</summary>
+    internal bool HasStopped => Plan.RunFlags.Contains(Validation.StopFlag) && HasBlamed;
 
     /// <summary>The ids that a search compares its failures with. An expected finding that is fixed must not absorb a new one.</summary>
     internal IEnumerable<string> ExplainedIds => Findings.Where(finding => finding.Example.IsExplained).Select(finding => finding.Id)
-        .Union(Verdict.Expected.Findings.Keys.Except(Known.Where(Replays.IsFixed).Select(known => known.Signature)));
+        .Union(Expected.Findings.Keys.Except(Known.Where(IsFixed).Select(known => known.Id)));
 
-    private protected override bool HasFailed => Verdict.HasUnexpected;
+    private protected override bool HasFailed => HasBlamed;
 
     private protected override IEnumerable<string> Undecided =>
-        Coverage.FailedCheck is { } check ? [$"target check failed: {check.Sentence}"]
-        : IsRetest ? Retests.Where(each => each is { Status: not RetestStatus.Fixed, IsExpected: false }).Select(each => each.Sentence)
-        : Verdict.Undecided();
+    [
+        .. Results.HasOtherBuild ? ["some results are from another build than the one that it began with"] : Array.Empty<string>(),
+        .. Results.Unfinished.Where(_ => IsComplete).Select(each => $"the result of '{each}' is missing"),
+        .. Coverage.FailedCheck is { } check ? [$"target check failed: {check.Sentence}"]
+            : IsRetest ? Retests.Where(each => each is { Status: not RetestStatus.Fixed, IsAccepted: false }).Select(each => each.Sentence)
+            : Obligations.Unmet(),
+        .. Findings.Where(each => !each.IsAccepted && !each.IsBlamed)
+            .Select(each => $"{each.Id} may be a regression: {each.Baseline!.Basis}"),
+    ];
 
-    public override FailureRate ReplaysOf(KnownFinding known) => Replays.RateOf(known);
+    internal override IReadOnlyList<TestResult> ResultsFor(IEnumerable<Reproducer> known) => Replays.Current;
 
-    /// <summary>The id under which a known finding has occurred. It is another one if its replay has narrowed the trigger down.</summary>
-    internal string? SeenAs(string id) => Ledger.Occurrences.Any(each => each.Seen.Id == id) ? id
-        : Known.Where(known => known.Signature == id).Select(known => Replays.Of(known).FailedAgainAs).FirstOrDefault();
+    /// <summary>The id is another one if a replay has narrowed the trigger down.</summary>
+    internal override string? SeenAs(Reproducer known) => HasFinding(known.Id) ? known.Id
+        : Replays.Of(known).FailedAs is { } id && HasFinding(id) ? id
+        : null;
+
+    internal bool HasFinding(string id) => Results.Occurrences.Any(each => each.Seen.Id == id);
+
+    internal bool IsFixed(Reproducer known) => Retest.Decide(known, Replays, seen: null).Status == RetestStatus.Fixed;
 
     /// <summary>Whether further replays of a known finding would change nothing.</summary>
-    internal bool IsDecided(KnownFinding known) =>
-        SeenAs(known.Signature) is not null || Replays.IsFixed(known) || ReplaysOf(known).Failed > 0;
+    internal bool IsDecided(Reproducer known)
+    {
+        var replays = Replays.Of(known);
+        return HasFinding(known.Id) || replays.Passes >= known.WantedPasses || replays.Failures > 0 || replays.OtherFailures is not [];
+    }
 
-    private TestedItem ToItem(string operation, CaseResult? result) => result?.Details?.Items is [var item, ..] ? item
-        : result is not null ? new(operation, result.Validity, result.Sentence)
-        : Plan.SkippedOperations?.GetValueOrDefault(operation) is { } why ? new(operation, Validity.Unknown, why) { IsSkipped = true }
-        : new(operation, Validity.Unknown, "the validation ended before this test could start") { LackedTime = true };
+    private static bool HasTested(CaseResult line) =>
+        line is { HasOnlyBegun: false, Ran.IsOnBaseline: false } && (!line.IsInterrupted || line.Tests is not []);
+
+    private string SummarizeFindings()
+    {
+        var (expected, blamed) = (Entries.Count(entry => entry[0].Expected is not null), Entries.Count(entry => entry[0].IsBlamed));
+        var openBugs = Entries.Count(entry => entry[0].IsAccepted) - expected;
+        var undecided = Entries.Count(entry => !entry[0].IsAccepted) - blamed;
+        var inconclusive = Coverage.InconclusiveTests.Count(each => each.IsOpen);
+        var noun = Plan.Baseline is null ? "finding" : "regression";
+
+        // An undecided failure may be a regression.
+        string?[] parts =
+        [
+            blamed > 0 ? Count(blamed, noun) : undecided == 0 ? $"no {noun}" : null,
+            undecided > 0 ? Count(undecided, "undecided failure") : null,
+            openBugs > 0 ? Count(openBugs, "open bug") : null,
+        ];
+        return string.Join(", ", parts.OfType<string>())
+            + (expected > 0 ? $" besides {expected} expected" : "")
+            + (inconclusive > 0 ? $", {Count(inconclusive, "test")} inconclusive" : "");
+    }
 
     private string SummarizeMethods()
     {
-        var (expected, blamed) = (Entries.Count(entry => entry[0].Expected is not null), Entries.Count(entry => entry[0].IsBlamed));
-        var (openBugs, undecided) = (Entries.Count(e => e[0].IsAccepted) - expected, Entries.Count(e => !e[0].IsAccepted) - blamed);
-        var noun = Plan.Baseline is null ? "finding" : "regression";
-        var findings = (blamed > 0 ? Count(blamed, noun) : $"no {noun}")
-            + (undecided > 0 ? $", {Count(undecided, "undecided failure")}" : "") + (openBugs > 0 ? $", {Count(openBugs, "open bug")}" : "")
-            + (expected > 0 ? $" besides {expected} expected" : "")
-            + (Coverage.InconclusiveTests.Count(each => each.IsOpen) is > 0 and var open ? $", {Count(open, "test")} inconclusive" : "");
         var faults = Coverage.Classes.All > 0 ? $"{Coverage.Classes}"
             : Coverage.FaultsTried is { } tried ? $"{Count(tried, "fault")} tried" : "no fault tried";
         var runs = Count(Coverage.ResultsOf(Method.Run).Count(result => result.Validity == Validity.Valid), "run");
         var skipped = Coverage.Skipped.Any() ? $"; skipped: {string.Join(", ", Coverage.Skipped.Select(each => each.Method.Word()))}" : "";
-        return $"{findings}; {Count(Coverage.Rules.Count(rule => rule.HasPassed), "rule")} passed, {faults}, {runs} valid{skipped}";
+        return $"{Count(Coverage.Rules.Count(rule => rule.HasPassed), "rule")} passed, {faults}, {runs} valid{skipped}";
     }
 }

@@ -117,7 +117,8 @@ public static partial class CommandLine
     private static IEnumerable<Command> CommandsFor(IReadOnlyList<string> arguments)
     {
         var all = Groups.SelectMany(group => group.Commands).Append(new("agent", AgentCommand.Create))
-            .Append(new(ValidateCommand.MethodCommand, ValidateCommand.CreateMethod)).ToArray();
+            .Append(new(ValidateCommand.MethodCommand, ValidateCommand.CreateMethod))
+            .Append(new(ValidateCommand.TrendCommand, ValidateCommand.CreateTrendCheck)).ToArray();
         var named = Array.Find(all, command => command.Name != "completion" && arguments is [var first, ..] && command.Name == first);
         return (named is null ? all : [named]).Select(command => command.Create());
     }

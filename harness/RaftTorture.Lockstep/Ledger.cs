@@ -27,13 +27,18 @@ public sealed class Ledger
         Entries =
         [
             .. entries.Reverse()
-                .GroupBy(entry => (entry.Subject, entry.Trial, entry.Outcome is TrialOutcome.NotTriggered ? null : entry.Outcome))
+                .GroupBy(entry => entry with { Count = 1, Outcome = Kind(entry.Outcome) })
                 .Select(same => same.First() with { Count = same.Sum(entry => entry.Count) }).Reverse(),
         ];
         _bySubject = Entries.ToLookup(entry => entry.Subject);
+
+        static TrialOutcome Kind(TrialOutcome outcome) =>
+            outcome is TrialOutcome.NotTriggered ? new TrialOutcome.NotTriggered("") : outcome;
     }
 
     public IReadOnlyList<TestResult> Entries { get; }
+
+    public IEnumerable<TestResult> this[string subject] => _bySubject[subject];
 
     public IEnumerable<TrialOutcome.Failed> Failures => Entries.Select(entry => entry.Outcome).OfType<TrialOutcome.Failed>();
 
@@ -64,17 +69,14 @@ public sealed class Ledger
     public static string Describe(TrialOutcome.Skipped abandoned) =>
         $"the check '{abandoned.AbandonedCheck}' ({abandoned.Check}) was abandoned, because {abandoned.Why}";
 
-    /// <summary>The verdict if no failure and no gap is expected.</summary>
+    /// <summary>The verdict of a standalone <c>rules</c> or <c>fuzz</c>.</summary>
     /// <inheritdoc cref="OpenSubjects" path="/param"/>
-    public Validity Decide(bool requiresPrerequisites) => Decide(new VerdictPolicy { RequiresPrerequisites = requiresPrerequisites });
-
-    /// <summary>The verdict of <c>rules</c>, of <c>fuzz</c>, and of each method of <c>validate</c>.</summary>
-    internal Validity Decide(VerdictPolicy policy)
+    public Validity Decide(bool requiresPrerequisites)
     {
-        if (Failures.Any(failure => !policy.IsExpectedFinding(failure.Id)))
+        if (Failures.Any())
             return Validity.Invalid;
-        var gaps = OpenSubjects(policy.RequiresPrerequisites).Concat(AbandonedChecks.Select(skipped => skipped.AbandonedCheck!));
-        return (HasDecidedSubject || !policy.NeedsResult) && gaps.All(policy.IsExpectedGap) ? Validity.Valid : Validity.Unknown;
+        var hasGaps = OpenSubjects(requiresPrerequisites).Any() || AbandonedChecks.Any();
+        return HasDecidedSubject && !hasGaps ? Validity.Valid : Validity.Unknown;
     }
 
     /// <summary>Whether a check has run to its end, and no permanent waiver has abandoned it.</summary>
@@ -108,32 +110,7 @@ public sealed class Ledger
         group entry.Count by (TrialOutcome.Skipped)entry.Outcome into same
         select (same.Key, same.Sum());
 
-    private bool LacksPrerequisite(string subject) => _bySubject[subject].Any(entry => entry.Outcome is TrialOutcome.MissingPrerequisite);
-}
-
-/// <summary>The findings and gaps that the user accepts, so that they do not change the verdict of a <see cref="Ledger"/>.</summary>
-internal sealed record VerdictPolicy
-{
-    /// <summary>Whether a rule or an activity with a missing prerequisite makes the verdict unknown.</summary>
-    public bool RequiresPrerequisites { get; init; }
-
-    /// <summary>Whether at least one rule, activity or run must be decided.</summary>
-    public bool NeedsResult { get; init; } = true;
-
-    public Func<string, bool> IsExpectedFinding { get; init; } = _ => false;
-
-    /// <summary>Takes the name of a rule, an activity or a check.</summary>
-    public Func<string, bool> IsExpectedGap { get; init; } = _ => false;
-}
-
-/// <summary>What one trial, episode or run has shown.</summary>
-/// <param name="Subject">The rule, the activity, or <see cref="Ledger.WholeMethod"/>.</param>
-public sealed record TestResult(string Subject, TrialOutcome Outcome)
-{
-    /// <summary>Equal for a trial and its repeats: the case of a rule, the seed of a run, or an episode that was inconclusive.</summary>
-    public string Trial { get; init; } = "";
-
-    public int Count { get; init; } = 1;
+    public bool LacksPrerequisite(string subject) => _bySubject[subject].Any(entry => entry.Outcome is TrialOutcome.MissingPrerequisite);
 }
 
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "is")]
@@ -194,8 +171,8 @@ public abstract record TrialOutcome
         /// <summary>True for a broken rule, and for a run in which all checks came to a result. Other failures cut a trial short.</summary>
         public bool DecidesSubject { get; init; }
 
-        /// <summary>Null unless it was compared with a baseline.</summary>
+        /// <summary>The comparison that a stored validation has without its replays; otherwise null.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-        public BaselineResult? Baseline { get; init; }
+        public BaselineResult? StoredComparison { get; init; }
     }
 }

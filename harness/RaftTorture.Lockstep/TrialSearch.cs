@@ -25,7 +25,7 @@ internal abstract class TrialSearch
     public abstract IEnumerable<string> KeptTrials { get; }
 
     /// <summary>What the replays of known findings have shown so far.</summary>
-    public abstract IEnumerable<ReplayResult> ReplayResults { get; }
+    public abstract IEnumerable<TestResult> ReplayResults { get; }
 
     /// <summary>Whether it has ended before the time limit, because the rest is too short for further trials.</summary>
     public bool IsOutOfTime { get; protected set; }

@@ -39,7 +39,7 @@ internal static class TestValidation
         var directory = CampaignDirectory.At(path, new CampaignIdentity(plan, Program: "", Shard.Whole));
         var cases = new ValidationCases(subject, directory, (each, files, end) => StartAsync(makeSystem, each, files, end));
         var isComplete = await new CampaignRun(plan, Shard.Whole, directory, _ => cases, report: _ => { }).PlayAsync(interrupt);
-        var outcome = CampaignSummary.Of(plan, Shard.Whole, directory.Journal()) with { IsComplete = isComplete };
+        var outcome = directory.Summarize(isComplete);
         var (_, text) = CampaignOutput.Save(outcome, path, trend: null, Console.WriteLine);
         var (validity, report) = (outcome.Validity, directory.In(CampaignPage.FileName));
         if (validity == Validity.Valid)

@@ -2,6 +2,7 @@ using System.Text.Json;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Jobs;
+using RaftTorture.Engine.Methods;
 using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Running.Files;
@@ -40,7 +41,7 @@ internal sealed class MemoryNight(CampaignPlan plan, int cores = 2, Shard? shard
     /// <summary>Returns the result of a case that does not pass, given the time; null for one that does.</summary>
     public Func<CampaignCase, int, CaseResult?> Play { get; init; } = (_, _) => null;
 
-    public (CampaignCase Case, int Start, int End) Search => Ended.Single(each => IsSearch(each.Case));
+    public (CampaignCase Case, int Start, int End) Search => Ended.Single(each => each.Case.IsSearch);
 
     public ValidationSummary Run(int interruptedAt = int.MaxValue)
     {
@@ -56,13 +57,13 @@ internal sealed class MemoryNight(CampaignPlan plan, int cores = 2, Shard? shard
             foreach (var (each, start) in running.ToList())
             {
                 var isCutShort = _now >= interruptedAt || schedule.MustEnd(each);
-                if (!isCutShort && (IsSearch(each) ? KeepsSearching(each, start, orders) : _now < start + SecondsOf(each)))
+                if (!isCutShort && (each.IsSearch ? KeepsSearching(each, start, orders) : _now < start + SecondsOf(each)))
                     continue;
                 var result = Play(each, _now) ?? Pass(each);
-                result = result with { Seconds = _now - start, Details = (result.Details ?? new()) with { IsInterrupted = isCutShort } };
+                result = MethodRun.ForBuild(each, result with { Seconds = _now - start, IsInterrupted = isCutShort }, plan.Build);
                 running.Remove(each);
                 Ended.Add((each, start, _now));
-                Journal.AddRange(new[] { schedule.Add(each, result) }.OfType<CaseResult>().Select(ThroughJson));
+                Journal.Add(ThroughJson(schedule.Add(each, result)));
                 orders = StartCases();
             }
         }
@@ -78,15 +79,13 @@ internal sealed class MemoryNight(CampaignPlan plan, int cores = 2, Shard? shard
         }
     }
 
-    private static bool IsSearch(CampaignCase each) => each is { Method: Method.Fuzz, Known: null };
-
     private static T ThroughJson<T>(T value) => JsonSerializer.Deserialize<T>(JsonSerializer.Serialize(value, RunJson.Line), RunJson.Line)!;
 
     private static int SecondsOf(CampaignCase each) => each.Method switch
     {
         Method.Check => 10,
         Method.Rules => Math.Min(100, each.TimeLimitSeconds!.Value),
-        Method.Fuzz or Method.Points => each.TimeLimitSeconds!.Value,
+        Method.Fuzz => each.TimeLimitSeconds!.Value,
         _ => each.TimeLimitSeconds!.Value + 10,
     };
 
@@ -116,19 +115,17 @@ internal sealed class MemoryNight(CampaignPlan plan, int cores = 2, Shard? shard
         };
     }
 
-    private CaseResult Pass(CampaignCase each) => new(each.Number, Validity.Valid)
+    private CaseResult Pass(CampaignCase each) => each switch
     {
-        Details = each switch
-        {
-            { Replays: [_, ..] } => new() { Replays = [.. each.Replays.Select(known => new ReplayResult(known.Signature, Passed: 1))] },
-            { Method: Method.Rules } =>
-                new() { Items = [.. (each.Part ?? Shard.Whole).Rules.Select(rule => new TestedItem(rule, Validity.Valid, "seen"))] },
-            { Method: Method.Fuzz } => new() { Items = [.. _search!.Tallies.Select(ItemOf)] },
-            _ => null,
-        },
+        { Replays: [_, ..] } =>
+            new(each.Number, Validity.Valid) { Tests = [.. each.Replays.Select(e => TestResult.OfReplay(e, new TrialOutcome.Passed()))] },
+        { Method: Method.Rules } => ScriptedPlayer.Tested(
+            each, [.. (each.Part ?? Shard.Whole).Rules.Select(rule => new SubjectStatus(rule, Validity.Valid, "seen"))]),
+        { Method: Method.Fuzz } => ScriptedPlayer.Tested(each, [.. _search!.Tallies.Select(ItemOf)]),
+        _ => ScriptedPlayer.Valid(each),
     };
 
-    private static TestedItem ItemOf(ActivityTally tally) => new(
+    private static SubjectStatus ItemOf(ActivityTally tally) => new(
         tally.Activity.Id, tally.Episodes > 0 ? Validity.Valid : Validity.Unknown, "")
     {
         LackedTime = tally.Episodes == 0 || tally.Classes.Any(each => !each.IsCovered),

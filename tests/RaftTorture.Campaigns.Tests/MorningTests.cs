@@ -1,7 +1,6 @@
 using System.Xml.Linq;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
-using RaftTorture.Engine.Methods;
 using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Campaigns;
@@ -15,8 +14,6 @@ public class MorningTests : ValidationFixture
 
     private int _nights;
 
-    private string Trend => Path.Combine(Folder.FullName, "trend.jsonl");
-
     [Test]
     public async Task Each_night_opens_with_what_is_new_still_open_and_fixed()
     {
@@ -26,7 +23,8 @@ public class MorningTests : ValidationFixture
         Assert.That(
             nights.Select(night => string.Join(", ", night.Changes.Select(change => $"{change.Status} {change.Id}").Order())),
             Is.EqualTo(["", "new one-vote", "new first-read, still open one-vote", "fixed one-vote, still open first-read"]));
-        var junit = XDocument.Parse(CampaignFiles.Of(nights[3].Outcome, nights[3].Trend).Single(file => file.Name == "junit.xml").Text);
+        var junit =
+            XDocument.Parse(CampaignFiles.Of(nights[3].Outcome, TrendFile.Read(TrendPath)).Single(file => file.Name == "junit.xml").Text);
         Assert.That(junit.Descendants("property").Select(each => each.Attribute("name")!.Value), Is.EqualTo(["still open", "fixed"]));
     }
 
@@ -42,8 +40,8 @@ public class MorningTests : ValidationFixture
         Assert.That(news.Since(news.Outcome.Findings.Single(each => each.Id == "first-read")), Is.Null, "its rule never passed");
         Assert.That(
             news.Since(news.Outcome.Findings.Single(each => each.Id == "one-vote"))?.Command,
-            Does.StartWith("git bisect start ddd bbb && ")
-                .And.Contain("sudo env \"PATH=$PATH\" raft-torture retest my.yaml one-vote --trend=t"));
+            Does.StartWith("(cd \"$(git rev-parse --show-toplevel)\" && git bisect start ddd bbb && ")
+                .And.Contain("sudo env \"PATH=$PATH\" raft-torture retest my.yaml out/reproducers/one-vote.yaml;"));
     }
 
     [Test]
@@ -74,7 +72,7 @@ public class MorningTests : ValidationFixture
     {
         var outcome = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, Held with { Validity = rule }) : null);
 
-        CampaignOutput.Save(outcome, Path.Combine(Folder.FullName, "first"), Trend, Assert.Fail);
+        CampaignOutput.Save(outcome, Path.Combine(Folder.FullName, "first"), TrendPath, Assert.Fail);
 
         Assert.That(File.ReadAllText(Path.Combine(Folder.FullName, "trend.badge.svg")), Does.Contain(colour));
     }
@@ -90,9 +88,9 @@ public class MorningTests : ValidationFixture
         };
         var failure = Seen("lost") with { Where = $"{Hit.Name}: lost at message 1" };
         var outcome = await PlayAsync(each => each.Method != Method.Fuzz ? null
-            : new(each.Number, Validity.Invalid) { Details = new() { Items = [Hit with { Classes = classes }], Occurrences = [failure] } });
+            : Found(each, failure) with { Subjects = [Hit with { Classes = classes }] });
 
-        var cells = new CoveragePicture(new(outcome, [])).CellsOf(outcome.Coverage.Activities[0]);
+        var cells = new CoveragePicture(new(outcome, new())).CellsOf(outcome.Coverage.Activities[0]);
 
         Assert.That(
             cells.Select(cell => $"{cell.Key} {cell.Value.State}"),
@@ -101,34 +99,36 @@ public class MorningTests : ValidationFixture
             cells.Values.Select(cell => $"id=\"{cell.Link[1..]}\""), Has.All.Matches<string>(FileOf(outcome, "report.html").Contains));
     }
 
-    [TestCase(TriggerClass.PowerCut, true, "sudo env \"PATH=$PATH\" ")]
-    [TestCase(TriggerClass.Restart, true, "")]
-    [TestCase(TriggerClass.PowerCut, false, "")]
+    [TestCase(true, "sudo env \"PATH=$PATH\" ")]
+    [TestCase(false, "")]
     [Platform(Exclude = "Win", Reason = "the paths are those of Unix")]
-    public void A_printed_command_has_no_path_of_this_machine_and_uses_sudo_only_for_a_power_cut(
-        TriggerClass trigger, bool isRoot, string sudo)
+    public async Task A_printed_command_retests_the_reproducer_without_the_trend(bool needsRoot, string sudo)
     {
-        var seen = Explained("wrong-data", trigger) with
-        {
-            Repeat = "/tmp/tool/raft-torture fuzz --system /w/r/my.yaml@/w/r/old --node-arg=/a/w/r/b",
-        };
-
-        var details = PortableCommands.Add(new() { Occurrences = [seen] }, Method.Fuzz, "/tmp/tool/raft-torture", "/w/r", isRoot);
+        var news = await NightAsync("a", Vote with { NeedsRoot = needsRoot });
 
         Assert.That(
-            details.Occurrences[0].PortableRepeat, Is.EqualTo($"{sudo}raft-torture fuzz --system ./my.yaml@./old --node-arg=/a/w/r/b"));
+            news.CommandOf(news.Outcome.Findings[0]), Is.EqualTo($"{sudo}raft-torture retest my.yaml out/reproducers/one-vote.yaml"));
+    }
+
+    [Test]
+    public async Task The_files_for_CI_give_no_reason_for_an_unknown_verdict_beside_a_finding()
+    {
+        Campaign = FullPlanOf(10) with { RunFlags = [Validation.StopFlag] };
+
+        var outcome = await PlayAsync(each => each.Method == Method.Rules ? Found(each, Vote) : null);
+
+        var junit = XDocument.Parse(FileOf(outcome, "junit.xml"));
+        Assert.That((outcome.Reservations.Any(), junit.Descendants("failure").Count(), junit.Descendants("error").Count()), Is.EqualTo(
+            (true, 1, 0)));
     }
 
     /// <summary>Runs the next validation of the trend, in which the rules and the replays fail with these occurrences.</summary>
     private async Task<ValidationNews> NightAsync(string? commit, params Occurrence[] failures)
     {
-        Campaign = TrendFile.Continue(Trend, PlanOf(10) with { Commit = commit });
+        Campaign = Continue(PlanOf(10) with { Commit = commit });
         var outcome = await PlayAsync(
             each => each is { Method: Method.Rules, Known: null } && failures is not [] ? Found(each, failures) : null,
             $"night-{++_nights}");
-        var point = TrendPoint.Of(outcome, DateTimeOffset.UnixEpoch.AddDays(_nights));
-        return new(
-            outcome, TrendFile.Add(Trend, point with { Systems = [point.Systems[0] with { Seconds = _nights }] }, Assert.Fail),
-            ["--trend=t"]);
+        return new(outcome, Record(outcome), new("out", ["--trend=t"]));
     }
 }

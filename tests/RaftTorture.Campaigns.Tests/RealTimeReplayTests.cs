@@ -61,7 +61,7 @@ public class RealTimeReplayTests : ValidationFixture
         var found = await PlayAsync(each => each is { Method: Method.Run, Seed: 1 }
             ? MethodRun.ResultOf(each, RunOf(plan, failing, Validity.Invalid), [Seen("lost-write")], isCutShort: false)
             : null);
-        var saved = ReproducerYaml.Write(KnownFinding.Create(found.Findings.Single(), found));
+        var saved = ReproducerYaml.Write(found.ReproducerOf(found.Findings.Single(each => each.Id == "lost-write")));
 
         AssertLacks(await RetestAsync(ReproducerYaml.Parse(saved, "a.yaml", Campaign), RunOf(replayPlan, replay)), lacking);
     }
@@ -75,11 +75,12 @@ public class RealTimeReplayTests : ValidationFixture
     [TestCase("kill", 0)]
     public void A_campaign_counts_only_the_replays_that_had_what_the_failure_needed(string replay, int runs)
     {
-        var known = new KnownFinding("netns", "my.yaml", "lost-write", 1) { Needs = ["power"] };
+        var known = new Reproducer("lost-write", 1) { World = "netns", System = "my.yaml", Needs = ["power"] };
         var plan = Campaign with { Methods = null, Known = [known] };
         var result = RealCases.ResultOf(CampaignCase.Of(plan)[0], RunOf(Paced, replay), ".");
 
-        Assert.That(CampaignSummary.Of(plan, Shard.Whole, new([result], [], [])).ReplaysOf(known).Runs, Is.EqualTo(runs));
+        Assert.That(new ReplayCount(
+            CampaignSummary.Of(plan, Shard.Whole, new([result], [], [])).ResultsFor([known]), null, known.Id).Runs, Is.EqualTo(runs));
     }
 
     private static void AssertLacks(RetestResult result, string? lacking)
@@ -100,9 +101,9 @@ public class RealTimeReplayTests : ValidationFixture
             [.. words[false].Select(count => KeyValuePair.Create(RunRecord.Snapshots, count))]);
     }
 
-    private KnownFinding Saved(string yaml) => ReproducerYaml.Parse($"id: lost-write\n{yaml}\nreproduced: 9 of 10", "a.yaml", Campaign);
+    private Reproducer Saved(string yaml) => ReproducerYaml.Parse($"id: lost-write\n{yaml}\nreproduced: 9 of 10", "a.yaml", Campaign);
 
-    private async Task<RetestResult> RetestAsync(KnownFinding known, RunRecord replay)
+    private async Task<RetestResult> RetestAsync(Reproducer known, RunRecord replay)
     {
         Campaign = Retest.Create(Campaign with { BudgetMinutes = Retest.DefaultMinutes }, [known], areNamed: true);
         return (await PlayAsync(each => MethodRun.ResultOf(each, replay, [], isCutShort: false), "retest")).Retests.Single();

@@ -7,23 +7,31 @@ namespace RaftTorture.Campaigns.Tests;
 
 public class ReproducerFileTests : ValidationFixture
 {
-    private static readonly KnownFinding Base = new("netns", "my.yaml", "crash-in-install", 7)
+    private static readonly Reproducer Base = new("crash-in-install", 7)
     {
+        World = "netns",
+        System = "my.yaml",
         Title = "It says: \"no\" # twice",
         Rate = new(2, 3),
+        FailedOn = "0123",
         Trigger = new(TriggerClass.Snapshot | TriggerClass.PowerCut, IsTested: true),
         IsSaved = true,
     };
 
     private static IEnumerable<TestCaseData> Findings() => new[]
     {
-        Base with { Method = Method.Fuzz, Flags =
-            KnownFinding.FlagsOf(["members/join", "take-snapshot/leader: power-cut at disk 2"], 100), Steps = ["rename snap.#.tmp"] },
-        Base with { Method = Method.Fuzz, Signature = "no-election-after-snapshot-and-power-cut", Flags = ["--episode", "walk/three"] },
-        Base with { Method = Method.Rules, Flags = KnownFinding.FlagsOf(Rule.Find("durable-entry")!, 2) },
-        Base with { Method = Method.Rules, Flags = KnownFinding.FlagsOf(Rule.Find("old-leader")!, 0, "one-vote/0", "up-to-date/1") },
-        Base with { Method = Method.Rules, Flags = ["--rule", "durable-vote", "--trial", "0", "--write-back"] },
-        Base with { Method = Method.Fuzz, Flags = ["--episode", "walk/three", "--write-back"] },
+        Base with
+        {
+            Method = Method.Fuzz,
+            Episodes = ["members/join", "take-snapshot/leader: power-cut at disk 2"],
+            SnapshotThreshold = 100,
+            Steps = ["rename snap.#.tmp"],
+        },
+        Base with { Method = Method.Fuzz, Id = "no-election-after-snapshot-and-power-cut", Episodes = ["walk/three"] },
+        Base with { Method = Method.Rules, RuleName = "durable-entry", Trial = 2 },
+        Base with { Method = Method.Rules, RuleName = "old-leader", Trial = 0, AfterRules = ["one-vote/0", "up-to-date/1"] },
+        Base with { Method = Method.Rules, RuleName = "durable-vote", Trial = 0, WritesBack = true },
+        Base with { Method = Method.Fuzz, Episodes = ["walk/three"], WritesBack = true },
         Base with { Method = Method.Run, Workload = "set", Nemesis = "paced,kill", Nodes = 4, TimeLimitSeconds = 60 },
         Base with { Method = Method.Run, Seed = 1, Plan = "seed: 3\nscenario:\n- kill leader\n" },
         Base with { Method = Method.Check, Seed = 1 },
@@ -32,32 +40,32 @@ public class ReproducerFileTests : ValidationFixture
     }.Select((finding, n) => new TestCaseData(finding).SetArgDisplayNames($"{finding.Method} {n}"));
 
     [TestCaseSource(nameof(Findings))]
-    public void A_reproducer_is_read_as_it_was_saved(KnownFinding finding)
+    public void A_reproducer_is_read_as_it_was_saved(Reproducer finding)
     {
         ReproducerFiles.Save(Folder.FullName, finding);
 
         var read = ReproducerFiles.Read(Folder.FullName, Campaign).Single();
 
-        Assert.That(Json(read), Is.EqualTo(Json(finding with { PassesLeft = finding.PassesToClear })));
+        Assert.That(Json(read), Is.EqualTo(Json(finding with { WantedPasses = finding.PassesToClear })));
 
-        static string Json(KnownFinding each) => JsonSerializer.Serialize(each);
+        static string Json(Reproducer each) => JsonSerializer.Serialize(each);
     }
 
     [TestCase(TriggerClass.PowerCut, true)]
     [TestCase(TriggerClass.Restart, false)]
     public void A_saved_rule_with_an_untested_trigger_needs_a_power_cut_if_it_had_one(TriggerClass had, bool needsPowerCut)
     {
-        var flags = KnownFinding.FlagsOf(Rule.Find("durable-vote")!, 0);
-        ReproducerFiles.Save(Folder.FullName, Base with { Method = Method.Rules, Flags = flags, Trigger = new(had, IsTested: false) });
+        ReproducerFiles.Save(
+            Folder.FullName, Base with { Method = Method.Rules, RuleName = "durable-vote", Trigger = new(had, IsTested: false) });
 
-        Assert.That(ReproducerFiles.Read(Folder.FullName, Campaign).Single().ToReplay().NeedsPowerCut, Is.EqualTo(needsPowerCut));
+        Assert.That(ReproducerFiles.Read(Folder.FullName, Campaign).Single().NeedsPowerCut, Is.EqualTo(needsPowerCut));
     }
 
     [TestCase("rule: durable-vote", true)]
     [TestCase("rule: durable-vote\ntrigger: [restart]", false)]
     [TestCase("rule: majority", false)]
     public void A_rule_with_restarts_needs_a_power_cut_unless_its_reproducer_says_otherwise(string yaml, bool needsPowerCut) =>
-        Assert.That(ReproducerYaml.Parse($"id: a\n{yaml}", "a.yaml", Campaign).ToReplay().NeedsPowerCut, Is.EqualTo(needsPowerCut));
+        Assert.That(ReproducerYaml.Parse($"id: a\n{yaml}", "a.yaml", Campaign).NeedsPowerCut, Is.EqualTo(needsPowerCut));
 
     [TestCase("id: a\nrule: majority\nsed: 1", 3)]
     [TestCase("id: a\nrule: majorty", 2)]
@@ -102,7 +110,7 @@ public class ReproducerFileTests : ValidationFixture
     [Test]
     public void Saving_never_replaces_a_file_of_the_user()
     {
-        var file = Path.Combine(Folder.FullName, ReproducerFiles.NameOf(Base));
+        var file = Path.Combine(Folder.FullName, Base.FileName);
         File.WriteAllText(file, "mine");
 
         Assert.That((ReproducerFiles.Save(Folder.FullName, Base with { Method = Method.Check }), File.ReadAllText(file)), Is.EqualTo(

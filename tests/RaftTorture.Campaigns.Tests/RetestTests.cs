@@ -16,8 +16,6 @@ public class RetestTests : ValidationFixture
 
     private int _campaigns;
 
-    private string Trend => Path.Combine(Folder.FullName, "trend.jsonl");
-
     [TestCase(RetestStatus.Fixed, Validity.Valid, FindingTrend.Gone)]
     [TestCase(RetestStatus.StillFailing, Validity.Invalid, FindingTrend.Ongoing)]
     [TestCase(RetestStatus.FailingDifferently, Validity.Invalid, FindingTrend.NotTried)]
@@ -29,9 +27,9 @@ public class RetestTests : ValidationFixture
         var outcome = await RetestAsync(each => status switch
         {
             RetestStatus.Fixed => null,
-            RetestStatus.StillFailing => Replayed(each, new(Lost.Id, 0) { FailedAgainAs = Lost.Id }, Lost),
-            RetestStatus.FailingDifferently => Replayed(each, new(Lost.Id, 0) { OtherFailures = [Other.Id] }, Other),
-            _ => Replayed(each, new(Lost.Id, Passed: 2)),
+            RetestStatus.StillFailing => Replayed(each, 0, Lost),
+            RetestStatus.FailingDifferently => Replayed(each, 0, Explained("no-election", TriggerClass.Snapshot)),
+            _ => Replayed(each, passes: 2),
         });
 
         Assert.That((outcome.Retests.Single().Status, outcome.Validity, Played.Count), Is.EqualTo((status, validity, 1)));
@@ -47,7 +45,7 @@ public class RetestTests : ValidationFixture
         await ValidateAsync(each => each.Method == Method.Fuzz ? Found(each, unexplained) : null);
         var now = isRenamed ? Lost : unexplained;
 
-        var outcome = await RetestAsync(each => Replayed(each, new(Other.Id, 0) { FailedAgainAs = now.Id }, now));
+        var outcome = await RetestAsync(each => Replayed(each, 0, now));
 
         Assert.That(outcome.DetailedEntries.Select(entry => entry[0].Id), Is.EqualTo(isRenamed ? [Lost.Id] : (string[])[]));
     }
@@ -68,7 +66,7 @@ public class RetestTests : ValidationFixture
 
         Assert.That(
             Played.Select(each => $"{each.Method} {each.Replays.Count}"),
-            Is.EqualTo(["Check 0", "Check 0", "Check 0", "Rules 1", "Fuzz 2", "Run 0", "Run 0", "Run 0"]));
+            Is.EqualTo(["Rules 1", "Fuzz 2", "Check 1", "Run 1", "Check 1", "Run 1", "Check 1", "Run 1"]));
         Assert.That((outcome.Validity, outcome.Summary), Is.EqualTo((Validity.Valid, "5 fixed")));
     }
 
@@ -90,7 +88,7 @@ public class RetestTests : ValidationFixture
         Campaign = Expecting(Lost.Id);
         await ValidateAsync(each => each.Method == Method.Fuzz ? Found(each, Lost) : null);
 
-        var outcome = await RetestAsync(each => Replayed(each, new(Lost.Id, 0) { FailedAgainAs = Lost.Id }, Lost), isNamed);
+        var outcome = await RetestAsync(each => Replayed(each, 0, Lost), isNamed);
 
         Assert.That(outcome.Validity, Is.EqualTo(validity));
     }
@@ -100,13 +98,13 @@ public class RetestTests : ValidationFixture
     {
         var item = Hit with { LackedTime = true };
         await ValidateAsync(
-            e => e.Method == Method.Fuzz ? Found(e, Lost) with { Details = new() { Occurrences = [Lost], Items = [item] } } : null);
-        var next = TrendFile.Continue(Trend, Campaign);
+            e => e.Method == Method.Fuzz ? Found(e, Lost) with { Subjects = [item] } : null);
+        var next = Continue(Campaign);
 
         await RetestAsync(_ => null);
 
-        var after = TrendFile.Continue(Trend, Campaign);
-        Assert.That((after.FirstSeed, after.Known!.Single().PassesLeft), Is.EqualTo((next.FirstSeed, 1)));
+        var after = Continue(Campaign);
+        Assert.That((after.FirstSeed, after.Known!.Single().WantedPasses), Is.EqualTo((next.FirstSeed, 1)));
         Assert.That(after.Tried, Is.Not.Empty.And.EqualTo(next.Tried));
     }
 
@@ -130,7 +128,7 @@ public class RetestTests : ValidationFixture
         await ValidateAsync(each => each.Method == Method.Fuzz ? Found(each, open) : null);
 
         var outcome = await ValidateAsync(each => each.Method != Method.Fuzz ? null
-            : each.Known is null ? Found(each, Lost) : Replayed(each, new(Broad, Passed: 0)));
+            : each.Known is null ? Found(each, Lost) : Replayed(each, passes: 0));
 
         Assert.That((outcome.Validity, LifeOf(Lost.Id).Stage, LifeOf(Broad).Stage), Is.EqualTo(
             (Validity.Invalid, FindingTrend.New, FindingTrend.NotTried)));
@@ -141,50 +139,46 @@ public class RetestTests : ValidationFixture
     [TestCase(1, false, RetestStatus.Fixed)]
     public void Only_a_replay_that_has_failed_before_can_confirm_a_fix(int failures, bool isSaved, RetestStatus status)
     {
-        var known = new KnownFinding("netns", "my.yaml", Lost.Id, 1) { Method = Method.Fuzz, Rate = new(failures, 3), PassesLeft = 17 };
+        var known = new Reproducer(Lost.Id, 1) { Method = Method.Fuzz, Rate = new(failures, 3), WantedPasses = 17 };
+        var replays = new Replays([], [TestResult.OfReplay(known, new TrialOutcome.Passed(), 17)], build: null, baseline: null);
 
-        Assert.That(Retest.Decide(known with { IsSaved = isSaved }, new(Lost.Id, Passed: 17), seen: null).Status, Is.EqualTo(status));
+        Assert.That(Retest.Decide(known with { IsSaved = isSaved }, replays, seen: null).Status, Is.EqualTo(status));
     }
 
     [Test]
     public async Task A_saved_reproducer_runs_first_without_a_trend()
     {
-        var saved = new KnownFinding("netns", "my.yaml", Lost.Id, 1) { Method = Method.Fuzz, IsSaved = true, PassesLeft = 3 };
+        var saved = new Reproducer(Lost.Id, 1) { Method = Method.Fuzz, IsSaved = true, WantedPasses = 3 };
         Campaign = (Campaign with { FirstSeed = 9 }).WithSaved([saved]);
 
         var outcome =
-            await PlayAsync(each => each.Known is null ? null : Replayed(each, new(Lost.Id, 0) { FailedAgainAs = Lost.Id }, Lost));
+            await PlayAsync(each => each.Known is null ? null : Replayed(each, 0, Lost));
 
         Assert.That((Played[1].Replays.Single(), outcome.Validity), Is.EqualTo((saved, Validity.Invalid)));
     }
 
     [Test]
-    public async Task A_retest_with_no_earlier_validation_is_recorded_in_the_trend_file_only_if_it_passed([Values] bool hasPassed)
+    public async Task No_number_of_passes_shows_a_fix_on_the_build_on_which_the_finding_failed()
     {
-        var known = ReproducerYaml.Parse("id: majority\nrule: majority", "majority.yaml", Campaign);
+        await RunAsync(Continue(Campaign, "same"), each => each.Method == Method.Fuzz ? Found(each, Lost) : null);
 
-        await RunAsync(Retest.Create(Campaign, [known], areNamed: true), each => hasPassed ? null : Replayed(each, new("majority", 0)));
+        var outcome = await RetestAsync(_ => null, build: "same");
 
-        Assert.That(TrendFile.HasCampaignOf(Trend, Campaign), Is.EqualTo(hasPassed));
+        Assert.That((outcome.Retests.Single().Status, outcome.Validity), Is.EqualTo((RetestStatus.NotTriggered, Validity.Unknown)));
+        Assert.That(LifeOf(Lost.Id).Stage, Is.EqualTo(FindingTrend.NotTried));
     }
 
-    private static CaseResult Replayed(CampaignCase each, ReplayResult result, params Occurrence[] occurrences) =>
-        new(each.Number, occurrences is [] ? Validity.Unknown : Validity.Invalid)
-        {
-            Details = new() { Occurrences = occurrences, Replays = [result] },
-        };
-
     private FindingLife LifeOf(string id) =>
-        FindingLife.Of([.. Running.Files.JsonLines.Read<TrendPoint>(Trend, notice: null)]).Single(life => life.Signature == id);
+        TrendFile.Read(TrendPath).Findings.Single(life => life.Signature == id);
 
     private Task<ValidationSummary> ValidateAsync(Func<CampaignCase, CaseResult?> play) =>
-        RunAsync(TrendFile.Continue(Trend, Campaign), play);
+        RunAsync(Continue(Campaign), play);
 
-    private Task<ValidationSummary> RetestAsync(Func<CampaignCase, CaseResult?> play, bool areNamed = false) => RunAsync(
-        Retest.Create(
-            Campaign with { BudgetMinutes = Retest.DefaultMinutes },
-            [.. TrendFile.FindingsOf(Trend, Campaign.Name).Where(each => each.IsOpen).Select(each => each.Finding)], areNamed),
-        play);
+    private Task<ValidationSummary> RetestAsync(Func<CampaignCase, CaseResult?> play, bool areNamed = false, string? build = null)
+    {
+        var open = TrendFile.Read(TrendPath).Findings.Where(life => life.Stage != FindingTrend.Gone).Select(life => life.Reproducer!);
+        return RunAsync(Continue(Retest.Create(Campaign with { BudgetMinutes = Retest.DefaultMinutes }, [.. open], areNamed), build), play);
+    }
 
     private async Task<ValidationSummary> RunAsync(CampaignPlan plan, Func<CampaignCase, CaseResult?> play)
     {
@@ -192,8 +186,7 @@ public class RetestTests : ValidationFixture
         (Campaign, Played) = (plan, []);
         var outcome = await PlayAsync(play, $"campaign-{++_campaigns}");
         Campaign = first;
-        var point = TrendPoint.Of(outcome, DateTimeOffset.UnixEpoch.AddDays(_campaigns));
-        TrendFile.Add(Trend, point with { Systems = [point.Systems[0] with { Seconds = _campaigns }] }, Assert.Fail);
+        Record(outcome);
         return outcome;
     }
 }

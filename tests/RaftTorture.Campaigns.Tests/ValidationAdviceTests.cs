@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
 using Spectre.Console;
 
@@ -23,7 +24,7 @@ public class ValidationAdviceTests : ValidationFixture
         var outcome = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, [Held, .. late]) : null);
         var reason = outcome.Reservations.Single();
 
-        var shown = new ValidationNews(outcome, []).Changes.Single().Text;
+        var shown = new ValidationNews(outcome, new()).Changes.Single().Text;
 
         Assert.That(shown, Is.EqualTo($"{reason[..120]}…{reason[^120..]}").And.EndWith(outcome.Coverage.BudgetAdvice()));
     }
@@ -58,7 +59,7 @@ public class ValidationAdviceTests : ValidationFixture
     [Test]
     public async Task A_blocker_is_listed_first_and_suppresses_the_advice_to_raise_the_budget()
     {
-        var hindered = new TestedItem("one-vote", Validity.Unknown, "n2 did not win") { Obstacle = "the leader keeps campaigning" };
+        var hindered = new SubjectStatus("one-vote", Validity.Unknown, "n2 did not win") { Obstacle = "the leader keeps campaigning" };
 
         var outcome = await PlayAsync(each => each.Method switch
         {
@@ -76,19 +77,9 @@ public class ValidationAdviceTests : ValidationFixture
     public async Task A_missing_field_is_advised_after_the_fields_that_it_depends_on()
     {
         var outcome = await PlayAsync(each => each.Method != Method.Fuzz ? null
-            : new(each.Number, Validity.Valid) { Details = new() { Items = [Hit], Lacks = ["digest", "applied", "leader"] } });
+            : Tested(each, Hit) with { Lacks = ["digest", "applied", "leader"] });
 
         Assert.That(FileOf(outcome, "summary.md"), Does.Match("(?s)Add 'leader'.*Add 'applied'.*Add 'digest'"));
-    }
-
-    [TestCase("digest", true)]
-    [TestCase(Prerequisite.PointsId, false)]
-    public async Task Crash_points_are_advised_only_on_a_machine_that_can_run_them(string lacks, bool isAdvised)
-    {
-        var outcome = await PlayAsync(each => each.Method != Method.Fuzz ? null
-            : new(each.Number, Validity.Valid) { Details = new() { Items = [Hit], Lacks = [lacks] } });
-
-        Assert.That(outcome.Gaps.Any(gap => gap.Gain.Contains("(points)", StringComparison.Ordinal)), Is.EqualTo(isAdvised));
     }
 
     [Test]
@@ -97,7 +88,7 @@ public class ValidationAdviceTests : ValidationFixture
         var outcome = await PlayAsync(each => each.Method switch
         {
             Method.Rules => Tested(each, Held, Late("old-vote")),
-            Method.Fuzz => new(each.Number, Validity.Valid) { Details = new() { Items = [Hit], Lacks = ["digest", "cas"] } },
+            Method.Fuzz => Tested(each, Hit) with { Lacks = ["digest", "cas"] },
             Method.Run => Found(each, Seen("lost-write") with { Story = ["n1 loses a write."] }),
             _ => null,
         });
@@ -111,9 +102,7 @@ public class ValidationAdviceTests : ValidationFixture
     public async Task Only_the_failed_steps_of_target_check_are_shown()
     {
         string[] lines = ["ok     write: fine", "WRONG  digest: it never changes", "       -> hash all keys", "ok     restart: fine"];
-        var check = new MethodResult { FailedStep = "digest", Items = [.. lines.Select(e => new TestedItem("", Validity.Unknown, e))] };
-
-        var outcome = await PlayAsync(each => each.Method == Method.Check ? new(each.Number, Validity.Valid) { Details = check } : null);
+        var outcome = await PlayAsync(each => each.Method == Method.Check ? new(each.Number, Validity.Valid) { Output = lines } : null);
 
         Assert.That(TerminalOf(outcome).ReplaceLineEndings("\n").Split('\n').Intersect(lines), Is.EqualTo(lines[1..3]));
     }
@@ -123,9 +112,9 @@ public class ValidationAdviceTests : ValidationFixture
         using var text = new StringWriter();
         var console = AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(text), ColorSystem = ColorSystemSupport.NoColors });
         (console.Profile.Width, console.Profile.Capabilities.Ansi) = (200, false);
-        ValidationTerminal.Write(console, new(outcome, []), "files");
+        ValidationTerminal.Write(console, new(outcome, new()), "files");
         return text.ToString();
     }
 
-    private static TestedItem Late(string name) => new(name, Validity.Unknown, "the time limit was reached") { LackedTime = true };
+    private static SubjectStatus Late(string name) => new(name, Validity.Unknown, "the time limit was reached") { LackedTime = true };
 }

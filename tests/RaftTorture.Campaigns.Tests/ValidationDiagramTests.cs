@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Scenarios.Plans;
 
@@ -17,7 +18,7 @@ public class ValidationDiagramTests : ValidationFixture
     {
         var outcome = await PlayAsync(each => each.Method == Method.Rules ? Found(each, Broken("one-vote", "Finding: two lead.")) : null);
 
-        var page = CampaignPage.Render(outcome, [], directory => hasFiles && directory == "one-vote" ? Test : null);
+        var page = CampaignPage.Render(outcome, new(), directory => hasFiles && directory == "one-vote" ? Test : null);
 
         Assert.That(Regex.Count(page, "<line "), Is.EqualTo(hasFiles ? 1 : 0));
         Assert.That(Regex.Count(page, "&lt;b&gt;"), Is.EqualTo(hasFiles ? 1 : 0));

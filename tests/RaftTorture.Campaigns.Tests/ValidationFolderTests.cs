@@ -1,4 +1,5 @@
 using RaftTorture.Engine.Campaigns;
+using RaftTorture.Lockstep;
 
 namespace RaftTorture.Campaigns.Tests;
 

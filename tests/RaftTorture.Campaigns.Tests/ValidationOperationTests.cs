@@ -18,7 +18,7 @@ public class ValidationOperationTests : ValidationFixture
     [Test]
     public void Operations_with_their_own_slot_run_one_at_a_time_and_delay_nothing()
     {
-        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [new(0, Validity.Valid)], () => TimeSpan.Zero)
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [PassedCheck], () => TimeSpan.Zero)
         {
             ExtraSlots = 2,
         };
@@ -32,16 +32,24 @@ public class ValidationOperationTests : ValidationFixture
         Assert.That(schedule.TakeNext([running[0], running[2]], limit: 1)?.Operation, Is.EqualTo("single-node"));
     }
 
-    [Test]
-    public async Task With_one_job_operation_tests_stop_after_their_share_of_the_time_and_the_rest_are_listed_as_untested()
+    [TestCase(30, null, Validity.Valid)]
+    [TestCase(10, null, Validity.Unknown)]
+    [TestCase(10, "operations", Validity.Valid)]
+    public async Task An_operation_test_for_which_no_time_is_left_makes_the_verdict_unknown(double minutes, string? gap, Validity validity)
     {
+        var gaps = new[] { gap }.OfType<string>().ToDictionary(name => name, _ => "slow");
+        Campaign = Campaign with
+        {
+            BudgetMinutes = minutes,
+            Subjects = [.. OperationTest.Names],
+            Expected = Expectations.None with { Gaps = gaps },
+        };
+
         var outcome = await PlayAsync(_ => null);
 
-        Assert.That(Played[1].Method, Is.EqualTo(Method.Rules));
-        Assert.That(Played.Skip(2).Take(3).Select(each => each.Operation), Is.EqualTo(["graceful-restart", "single-node", null]));
-        Assert.That(outcome.Gaps.Where(gap => gap.IsOfOperations).Select(gap => string.Join(' ', gap.Names)),
-            Is.EqualTo(["upgrade downgrade", "empty-disk new-address"]));
-        Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
+        Assert.That(Played.Skip(1).Take(2).Select(each => each.Method), Is.EqualTo([Method.Rules, Method.Operations]));
+        Assert.That(Played.Select(each => each.Operation), Has.None.AnyOf("upgrade", "downgrade"));
+        Assert.That(outcome.Validity, Is.EqualTo(validity));
     }
 
     [TestCase("fuzz", Validity.Unknown)]
@@ -50,10 +58,10 @@ public class ValidationOperationTests : ValidationFixture
     public async Task An_inconclusive_operation_is_repeated_and_then_needs_an_expected_gap(string gap, Validity validity)
     {
         Campaign = Campaign with { Expected = Expectations.None with { Gaps = new Dictionary<string, string> { [gap] = "slow" } } };
-        var stalled = new MethodResult { Ledger = [new("graceful-restart", new TrialOutcome.Inconclusive("overloaded"))] };
+        var stalled = new TestResult("graceful-restart", new TrialOutcome.Inconclusive("overloaded"));
 
         var outcome = await PlayAsync(
-            each => each.Operation == "graceful-restart" ? new(each.Number, Validity.Unknown) { Details = stalled } : null);
+            each => each.Operation == "graceful-restart" ? new(each.Number, Validity.Unknown) { Tests = [stalled] } : null);
 
         Assert.That((outcome.Validity, Played.Count(each => each.Operation == "graceful-restart")), Is.EqualTo((validity, 2)));
     }
@@ -70,14 +78,5 @@ public class ValidationOperationTests : ValidationFixture
         var outcome = await PlayAsync(each => each.Operation == "single-node" ? Found(each, Seen($"single-node-{id}")) : null);
 
         Assert.That((outcome.Validity, outcome.Findings.Count), Is.EqualTo((validity, 1)));
-    }
-
-    [Test]
-    public void A_validation_that_began_without_operations_resumes_with_the_same_case_numbers()
-    {
-        var begun = new CampaignIdentity(PlanOf(10), "", Shard.Whole);
-
-        Assert.That(begun.DifferenceFrom(begun with { Plan = Campaign }), Is.Null);
-        Assert.That(CampaignCase.Of(Campaign).Where(each => each.Operation is null), Is.EqualTo(CampaignCase.Of(begun.Plan)));
     }
 }

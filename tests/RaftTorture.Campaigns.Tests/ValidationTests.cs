@@ -29,7 +29,7 @@ public class ValidationTests : ValidationFixture
     }
 
     [Test]
-    public async Task A_long_validation_uses_new_seeds_all_cluster_sizes_and_crash_points()
+    public async Task A_long_validation_uses_new_seeds_and_all_cluster_sizes()
     {
         Campaign = PlanOf(240);
 
@@ -37,9 +37,8 @@ public class ValidationTests : ValidationFixture
 
         var runs = Played.FindAll(each => each.Method == Method.Run);
         Assert.That(runs.Select(each => each.Seed), Is.Unique);
-        Assert.That(runs.Select(each => each.NodesIn(Campaign)).Distinct(), Is.EquivalentTo([3, 4, 5]));
+        Assert.That(runs.Select(each => each.Nodes).Distinct(), Is.EquivalentTo([3, 4, 5]));
         Assert.That(Played.Count(each => each.Method == Method.Fuzz), Is.EqualTo(1));
-        Assert.That(Played.Count(each => each.Method == Method.Points), Is.EqualTo(1));
     }
 
     [Test]
@@ -102,7 +101,7 @@ public class ValidationTests : ValidationFixture
             ? new(each.Number, Validity.Unknown) { IsHarnessFailure = true, Sentence = "its process failed" }
             : null);
 
-        Assert.That(Played.Count(each => each.Number == Played[1].Number), Is.EqualTo(2));
+        Assert.That(Played.Count(each => each.RetryOf == Played[1].Number), Is.EqualTo(1));
         Assert.That(outcome.Validity, Is.EqualTo(expected));
     }
 
@@ -110,7 +109,7 @@ public class ValidationTests : ValidationFixture
     [TestCase(120, 4)]
     public void A_search_continues_after_every_harness_failure_that_follows_real_work(int seconds, int attempts)
     {
-        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [new(0, Validity.Valid)], () => TimeSpan.Zero) { ExtraSlots = 1 };
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [PassedCheck], () => TimeSpan.Zero) { ExtraSlots = 1 };
 
         while (Played.Count < 4 && schedule.TakeNext([], limit: 2) is { Method: Method.Fuzz } search)
         {
@@ -149,11 +148,10 @@ public class ValidationTests : ValidationFixture
     {
         string[] pairs = ["lost at message 12", "lost at repeat 1", "power-cut at disk 2", "power-cut at end"];
         string[] tried = [.. pairs.Select(pair => $"{Hit.Name}: {pair}")];
-        var trend = Path.Combine(Folder.FullName, "trend.jsonl");
         var item = Hit with { Tried = tried, LackedTime = lackedTime };
         var first = await PlayAsync(each => each.Method == Method.Fuzz ? Tested(each, item) : null);
-        TrendFile.Add(trend, TrendPoint.Of(first, DateTimeOffset.UnixEpoch), Assert.Fail);
-        (Campaign, Played) = (TrendFile.Continue(trend, Campaign), []);
+        Record(first);
+        (Campaign, Played) = (Continue(Campaign), []);
 
         await PlayAsync(_ => null, "second");
 
@@ -207,7 +205,7 @@ public class ValidationTests : ValidationFixture
         var schedule = SideBySide(() => now);
         var (rules, search) = BeginSweeps(schedule);
         var pass = new TestResult("up-to-date", new TrialOutcome.Passed()) { Trial = "a shorter log" };
-        schedule.Add(rules, new(rules.Number, Validity.Unknown) { Details = new() { Ledger = [pass], Items = [Late("up-to-date")] } });
+        schedule.Add(rules, new(rules.Number, Validity.Unknown) { Tests = [pass], Subjects = [Late("up-to-date")] });
         var run = schedule.TakeNext([search], limit: 1)!;
         schedule.Add(run, ScriptedPlayer.Valid(run));
         now = TimeSpan.FromSeconds(400);
@@ -221,12 +219,11 @@ public class ValidationTests : ValidationFixture
     [Test]
     public async Task The_next_validation_defers_tried_rules_and_situations_but_reuses_no_result()
     {
-        var trend = Path.Combine(Folder.FullName, "trend.jsonl");
         SituationCoverage[] situations = [new("deposed leader", 1, 1, [], null), new("longer old log", 0, 0, [], Coverage.NoTurn)];
         var first = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, Held, Late("first-read"))
             : each.Method == Method.Run ? ScriptedPlayer.Valid(each) with { Coverage = [.. situations] } : null);
-        TrendFile.Add(trend, TrendPoint.Of(first, DateTimeOffset.UnixEpoch), Assert.Fail);
-        (Campaign, Played) = (TrendFile.Continue(trend, Campaign), []);
+        Record(first);
+        (Campaign, Played) = (Continue(Campaign), []);
 
         var second = await PlayAsync(
             each => each.Method == Method.Rules ? Tested(each, Late(Held.Name), Held with { Name = "first-read" }) : null, "second");
@@ -277,7 +274,7 @@ public class ValidationTests : ValidationFixture
     public void With_one_job_undecided_rules_are_retried_before_another_real_time_run_and_the_search_comes_last(Validity rule, string order)
     {
         var (now, methods) = (0, new List<Method?>());
-        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [new(0, Validity.Valid)], () => TimeSpan.FromSeconds(now));
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [PassedCheck], () => TimeSpan.FromSeconds(now));
 
         for (; schedule.TakeNext([], limit: 1) is { } next; methods.Add(next.Method))
         {
@@ -414,10 +411,7 @@ public class ValidationTests : ValidationFixture
         var outcome = await PlayAsync(each => each.Method switch
         {
             Method.Rules => Tested(each, Held, Needs("durable-entry"), Needs("old-reply")),
-            Method.Fuzz => new(each.Number, Validity.Valid)
-            {
-                Details = new() { Items = [Hit, Needs("transfer/equal"), Needs("transfer/behind")], Lacks = ["transfer", "root"] },
-            },
+            Method.Fuzz => Tested(each, Hit, Needs("transfer/equal"), Needs("transfer/behind")) with { Lacks = ["transfer", "root"] },
             _ => null,
         });
 
@@ -429,7 +423,7 @@ public class ValidationTests : ValidationFixture
                 "needs more: old-reply",
             ]));
 
-        static TestedItem Needs(string name) => new(name, Validity.Unknown, "needs more") { IsSkipped = true };
+        static SubjectStatus Needs(string name) => new(name, Validity.Unknown, "needs more") { IsSkipped = true };
     }
 
     [Test]
@@ -459,8 +453,7 @@ public class ValidationTests : ValidationFixture
         CaseResult Interrupted(CampaignCase each)
         {
             interrupt.Cancel();
-            var found = Found(each, Broken("durable-vote", "a"));
-            return found with { Details = found.Details! with { IsInterrupted = true } };
+            return Found(each, Broken("durable-vote", "a")) with { IsInterrupted = true };
         }
     }
 
@@ -469,39 +462,37 @@ public class ValidationTests : ValidationFixture
     [TestCase(Validity.Unknown, FindingTrend.NotTried)]
     public async Task The_next_validation_has_new_seeds_and_replays_findings_first(Validity replay, FindingTrend expected)
     {
-        var trend = Path.Combine(Folder.FullName, "trend.jsonl");
         var always = Broken("durable-vote", "a") with { Rate = new(20, 20) };
         var first = await PlayAsync(each => each.Method == Method.Rules ? Found(each, always) : null);
-        TrendFile.Add(trend, TrendPoint.Of(first, DateTimeOffset.UnixEpoch), Assert.Fail);
+        Record(first);
         var seeds = Played.ConvertAll(each => each.Seed);
-        (Campaign, Played) = (TrendFile.Continue(trend, Campaign), []);
+        (Campaign, Played) = (Continue(Campaign), []);
 
         var second = await PlayAsync(
             each => each.Known is null ? null
                 : replay == Validity.Invalid ? Found(each, Broken("durable-vote", "a"))
-                : new CaseResult(each.Number, replay),
+                : Replayed(each, passes: replay == Validity.Valid ? 1 : 0),
             "second");
 
-        Assert.That(Played[1].Known!.Flags, Is.EqualTo(["--rule", "durable-vote"]));
+        Assert.That(Played[1].Known!.RuleName, Is.EqualTo("durable-vote"));
         Assert.That(Played.Where(each => each.Known is null).Select(each => each.Seed), Has.All.GreaterThan(seeds.Max()));
-        var nights = TrendFile.Add(trend, TrendPoint.Of(second, DateTimeOffset.UnixEpoch.AddDays(1)), Assert.Fail);
-        Assert.That(FindingLife.Of(nights).Single().Stage, Is.EqualTo(expected));
+        var nights = Record(second);
+        Assert.That(nights.Findings.Single().Stage, Is.EqualTo(expected));
     }
 
     [Test]
     public async Task Stopping_at_the_first_finding_still_replays_every_known_finding()
     {
-        var trend = Path.Combine(Folder.FullName, "trend.jsonl");
         var first = await PlayAsync(
             each => each.Method == Method.Rules ? Found(each, Broken("durable-vote", "a"), Broken("deposed-read", "b")) : null);
-        TrendFile.Add(trend, TrendPoint.Of(first, DateTimeOffset.UnixEpoch), Assert.Fail);
-        (Campaign, Played) = (TrendFile.Continue(trend, Campaign with { RunFlags = [Validation.StopFlag] }), []);
+        Record(first);
+        (Campaign, Played) = (Continue(Campaign with { RunFlags = [Validation.StopFlag] }), []);
 
         var second = await PlayAsync(each =>
-            each.Known is null ? null : Found(each, [.. each.Replays.Select(known => Broken(known.Flags[1], "a"))]), "second");
+            each.Known is null ? null : Found(each, [.. each.Replays.Select(known => Broken(known.RuleName!, "a"))]), "second");
 
-        var nights = TrendFile.Add(trend, TrendPoint.Of(second, DateTimeOffset.UnixEpoch.AddDays(1)), Assert.Fail);
-        Assert.That(FindingLife.Of(nights).Select(life => life.Stage), Is.EqualTo([FindingTrend.Ongoing, FindingTrend.Ongoing]));
+        var nights = Record(second);
+        Assert.That(nights.Findings.Select(life => life.Stage), Is.EqualTo([FindingTrend.Ongoing, FindingTrend.Ongoing]));
         Assert.That(Played.Where(each => each.Known is null).Select(each => each.Method), Is.EqualTo([Method.Check]));
     }
 
@@ -517,7 +508,7 @@ public class ValidationTests : ValidationFixture
         var merged = ShardMerger.Merge([.. Folder.GetDirectories().Select(part => part.FullName)], Folder.FullName, Assert.Fail);
 
         Assert.That(Played.Count(each => each.Method == Method.Check), Is.EqualTo(2));
-        Assert.That(Played.Where(each => each.Method != Method.Check).Select(each => each.Number), Is.Unique);
+        Assert.That(Played.Select(each => (each.Method, each.Seed)), Is.Unique);
         Assert.That(merged.Validity, Is.EqualTo(Validity.Valid));
     }
 
@@ -539,10 +530,10 @@ public class ValidationTests : ValidationFixture
         var seen = Path.Combine(Folder.FullName, "seen");
         string[] program = ["sh", "-c", """echo "$@" > "$0"; for last; do :; done; cat "$last" >> "$0" """, seen];
         const string shrunk = "seed: 1\nnode-arguments: [broken]\nscenario: [kill leader]";
-        var known = new KnownFinding("local", "my.yaml", "stale read", 1) { Plan = shrunk };
+        var known = new Reproducer("stale read", 1) { Plan = shrunk };
 
         await new RealCases(plan, directory, program, _ => [], new(1, _ => { }))
-            .PlayAsync(new(0, "local", "my.yaml", null, null, 1) { Known = known }, CancellationToken.None);
+            .PlayAsync(new(0, "local", "my.yaml", null, null, 1) { Replays = [known] }, CancellationToken.None);
 
         Assert.That(File.ReadAllText(seen), Does.StartWith("run --node-arg --rate --node-arg=cured --out"));
         Assert.That(File.ReadAllText(seen), Does.Contain("kill leader").And.Not.Contain("broken"));
@@ -570,12 +561,12 @@ public class ValidationTests : ValidationFixture
         var directory = CampaignDirectory.At(Folder.FullName, new(Campaign, "", Shard.Whole));
         var subject = new ValidationSubject(new Plan { Seed = 1 }, system: null, plan => plan) { WhyNoLockstep = null };
         var cases = new ValidationCases(subject, directory, (_, _, _) => Task.FromResult<string?>("its process failed: interrupted"));
-        var rules = CampaignCase.Of(Campaign).First(each => each.Method == Method.Rules) with { TimeLimitSeconds = 5 };
+        var rules = PassedCheck.Ran! with { Method = Method.Rules, TimeLimitSeconds = 5 };
         var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => TimeSpan.FromMinutes(minutes));
 
         var (result, _) = await cases.PlayAsync(rules, new CancellationToken(canceled: true));
 
-        Assert.That(schedule.Add(rules, result!)!.Sentence, Is.EqualTo(sentence));
+        Assert.That(schedule.Add(rules, result!).Sentence, Is.EqualTo(sentence));
     }
 
     [TestCase(0.05, 2)]
@@ -592,7 +583,7 @@ public class ValidationTests : ValidationFixture
             File.WriteAllText(Path.Combine(files.Path, "method-result.json"), JsonSerializer.Serialize(report, RunJson.Line));
             return Task.FromResult<string?>(null);
         });
-        var search = CampaignCase.Of(Campaign).First(each => each.Method == Method.Fuzz) with { TimeLimitSeconds = 5 };
+        var search = PassedCheck.Ran! with { Method = Method.Fuzz, TimeLimitSeconds = 5 };
         await cases.PlayAsync(search, CancellationToken.None);
         cases.Follow(new() { HasTwoSweeps = true });
 
@@ -624,14 +615,14 @@ public class ValidationTests : ValidationFixture
     public async Task A_failed_step_of_target_check_lets_the_other_methods_run_but_makes_the_verdict_unknown()
     {
         var outcome = await PlayAsync(each => each.Method != Method.Check ? null
-            : new(each.Number, Validity.Valid) { Details = new() { FailedStep = "large value: no answer" } });
+            : With(each, [], new TestResult(Ledger.WholeMethod, new TrialOutcome.Inconclusive("large value: no answer"))));
 
         Assert.That(Played.Select(each => each.Method), Does.Contain(Method.Run));
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Unknown));
         Assert.That(outcome.Reservations.Single(), Does.Contain("large value: no answer"));
     }
 
-    private static TestedItem Late(string rule) => new(rule, Validity.Unknown, "the time was up") { LackedTime = true };
+    private static SubjectStatus Late(string rule) => new(rule, Validity.Unknown, "the time was up") { LackedTime = true };
 
     private ValidationSchedule SideBySide(Func<TimeSpan> clock) => new(Campaign, Shard.Whole, [], clock) { ExtraSlots = 1 };
 

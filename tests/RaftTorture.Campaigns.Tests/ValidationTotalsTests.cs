@@ -10,10 +10,11 @@ public class ValidationTotalsTests : ValidationFixture
     [Test]
     public async Task A_rule_that_failed_earlier_is_neither_passed_nor_violated()
     {
-        TestedItem[] rules = [Held, new("majority", Validity.Invalid, "violated"), new("figure-8", Validity.Invalid, "failed earlier")];
-        var details = new MethodResult { Items = rules, Occurrences = [Broken("majority", "seen"), Seen("stale-read")] };
+        SubjectStatus[] rules = [Held, new("majority", Validity.Invalid, "violated"), new("figure-8", Validity.Invalid, "failed earlier")];
+        Occurrence[] failures = [Broken("majority", "seen"), Seen("stale-read")];
 
-        var totals = await TotalsAsync(e => e.Method == Method.Rules ? new(e.Number, Validity.Invalid) { Details = details } : null);
+        var totals = await TotalsAsync(
+            e => e.Method == Method.Rules ? With(e, failures, [.. Tested(e, Held).Tests]) with { Subjects = rules } : null);
 
         Assert.That(totals, Is.EqualTo(["1", "1", "20", "1", "0", "[]"]));
     }
@@ -21,9 +22,8 @@ public class ValidationTotalsTests : ValidationFixture
     [Test]
     public async Task A_rule_that_passed_one_test_and_failed_another_counts_only_as_violated()
     {
-        var details = new MethodResult { Items = [Held], Occurrences = [Broken(Held.Name, "seen")] };
-
-        var totals = await TotalsAsync(e => e.Method == Method.Rules ? new(e.Number, Validity.Invalid) { Details = details } : null);
+        var totals =
+            await TotalsAsync(e => e.Method == Method.Rules ? Found(e, Broken(Held.Name, "seen")) with { Subjects = [Held] } : null);
 
         Assert.That(totals[..2], Is.EqualTo(["0", "1"]));
     }
@@ -31,11 +31,11 @@ public class ValidationTotalsTests : ValidationFixture
     [Test]
     public async Task Operations_count_only_if_they_had_a_result()
     {
-        Campaign = Campaign with { Methods = [.. Campaign.Methods!, Method.Operations] };
-        var warned = new MethodResult { Ledger = [new("upgrade", new TrialOutcome.Warned("slow-shutdown", "seen"))] };
+        Campaign = PlanOf(60) with { Methods = [.. Campaign.Methods!, Method.Operations] };
+        var warned = new TestResult("upgrade", new TrialOutcome.Warned("slow-shutdown", "seen"));
 
         var totals = await TotalsAsync(each => each.Operation is null ? null
-            : new(each.Number, each.Operation == "upgrade" ? Validity.Valid : Validity.Unknown) { Details = warned });
+            : new(each.Number, each.Operation == "upgrade" ? Validity.Valid : Validity.Unknown) { Tests = [warned] });
 
         Assert.That(totals[^2..], Is.EqualTo(["1", "[\"slow-shutdown\"]"]));
     }

@@ -16,10 +16,6 @@ public class ValidationVerdictTests : ValidationFixture
 {
     private static readonly string[] Ids = ["durable-vote", "own-vote", "lost-write", "stuck-leader", "crash-in-install"];
 
-    private int _nights;
-
-    private string Trend => Path.Combine(Folder.FullName, "trend.jsonl");
-
     /// <summary>A valid validation with random expectations is run again, with one more test in one attempt of a random case.</summary>
     [Test]
     public async Task One_more_failed_or_inconclusive_test_leaves_the_verdict_valid_only_if_its_own_id_is_expected()
@@ -38,7 +34,7 @@ public class ValidationVerdictTests : ValidationFixture
 
             var outcome = await PlayAsync(Play, $"after-{number}");
 
-            var isLost = ending == 1 && Played.Count(each => each.Number == target.Number) == 1;
+            var isLost = ending == 1 && !Played.Exists(each => each.RetryOf == target.Number);
             var wanted = failure is not null && !listed.Contains(failure.Id) ? Validity.Invalid
                 : failure is null || isLost ? Validity.Unknown
                 : Validity.Valid;
@@ -50,15 +46,11 @@ public class ValidationVerdictTests : ValidationFixture
             // that test.
             CaseResult? Play(CampaignCase each)
             {
-                if (each.Number != target.Number || Played.Count(other => other.Number == each.Number) > 1)
+                if (each.Number != target.Number)
                     return Passing(each, known);
                 var result = Passing(each, failure is null ? known : [.. known, failure with { Directory = "added" }])!;
                 TestResult[] added = failure is null ? [new(SubjectOf(each), new Inconclusive("no answer")) { Trial = "added" }] : [];
-                return result with
-                {
-                    IsHarnessFailure = ending == 1,
-                    Details = result.Details! with { Ledger = [.. result.Details.Ledger!, .. added], IsInterrupted = ending == 2 },
-                };
+                return result with { IsHarnessFailure = ending == 1, IsInterrupted = ending == 2, Tests = [.. result.Tests, .. added] };
             }
         }
 
@@ -170,13 +162,13 @@ public class ValidationVerdictTests : ValidationFixture
         Assert.That(now.TotalSeconds + run.TimeLimitSeconds, Is.LessThan(600));
         End(search);
         var again = schedule.TakeNext([], limit: 2)!;
-        Assert.That((again.Number, schedule.TakeNext([again], limit: 2)), Is.EqualTo((run.Number, (CampaignCase?)null)));
+        Assert.That((again.RetryOf, schedule.TakeNext([again], limit: 2)), Is.EqualTo(((int?)run.Number, (CampaignCase?)null)));
         End(again, repeat == "misses" ? LateRun(again, "faults", Validity.Unknown) : LateRun(again, "liveness", validity));
 
         Assert.That(CampaignSummary.Of(Campaign, Shard.Whole, new(lines, [], [])).Validity, Is.EqualTo(validity));
 
         void End(CampaignCase each, CaseResult? result = null) =>
-            lines.Add(schedule.Add(each, result ?? Passing(each, []) ?? ScriptedPlayer.Valid(each))!);
+            lines.Add(schedule.Add(each, result ?? Passing(each, []) ?? ScriptedPlayer.Valid(each)));
 
         static CaseResult LateRun(CampaignCase each, string checker, Validity validity)
         {
@@ -186,32 +178,17 @@ public class ValidationVerdictTests : ValidationFixture
         }
     }
 
-    [TestCase(Validity.Unknown)]
-    [TestCase(Validity.Valid, "points")]
-    public async Task A_harness_failure_during_the_crash_points_makes_the_verdict_unknown(Validity validity, params string[] gaps)
+    [Test]
+    public async Task A_full_disk_ends_a_validation_at_once_and_it_resumes_with_its_results()
     {
-        var expected = Expectations.None with { Gaps = gaps.ToDictionary(gap => gap, _ => "ticket 7") };
-        Campaign = PlanOf(Validation.MinutesForPoints) with { Expected = expected };
+        await PlayAsync(each => each.Method == Method.Run ? new(each.Number, Validity.Unknown) { Trouble = "the disk is full" } : null);
+        var before = Played.ConvertAll(each => each.Method);
+        Played.Clear();
 
-        var outcome = await PlayAsync(each =>
-            each.Method == Method.Points ? new(each.Number, Validity.Unknown) { IsHarnessFailure = true, Sentence = "it crashed" } : null);
+        var resumed = await PlayAsync(_ => null);
 
-        Assert.That(outcome.Validity, Is.EqualTo(validity));
-    }
-
-    [TestCase(true, Validity.Unknown)]
-    [TestCase(false, Validity.Valid)]
-    public async Task An_inconclusive_crash_point_makes_the_verdict_unknown_but_one_that_was_not_reached_does_not(
-        bool isInconclusive, Validity validity)
-    {
-        Campaign = PlanOf(Validation.MinutesForPoints);
-        var point = new TestedItem("kill at fsync", Validity.Unknown, "n2 exited with code 0") { IsInconclusive = isInconclusive };
-
-        var outcome = await PlayAsync(each => each.Method == Method.Points ? Tested(each, point) : null);
-
-        Assert.That(outcome.Validity, Is.EqualTo(validity));
-        string[] reasons = isInconclusive ? ["points had an inconclusive test: kill at fsync: n2 exited with code 0"] : [];
-        Assert.That(outcome.Reservations, Is.EqualTo(reasons));
+        Assert.That(before, Is.EqualTo([Method.Check, Method.Rules, Method.Run]));
+        Assert.That((Played[0].Method, resumed.Validity), Is.EqualTo((Method.Run, Validity.Valid)));
     }
 
     [Test]
@@ -271,18 +248,19 @@ public class ValidationVerdictTests : ValidationFixture
         Assert.That(FileOf(outcome, "summary.md"), Does.Contain("n2 stayed at index 7"));
     }
 
-    [Test]
-    public async Task A_finding_that_fails_in_3_of_10_runs_is_gone_after_ten_passed_replays()
+    [TestCase("a a a a", "NotTried 0, NotTried 0, NotTried 0, NotTried 0")]
+    [TestCase("b c d e", "NotTried 3, NotTried 3, NotTried 3, NotTried 3")]
+    [TestCase("b b b b", "NotTried 3, NotTried 6, NotTried 9, Gone 10")]
+    public async Task A_finding_that_fails_in_3_of_10_runs_is_gone_after_ten_passed_replays_on_one_other_build(string builds, string stages)
     {
-        Campaign = PlanOf(60);
         var rare = Seen("lost-write") with { Rate = new(3, 10) };
-        await NightAsync(each => each is { Method: Method.Run, Seed: 1 } ? Passing(each, [rare]) : null);
-        var lives = new List<string>();
+        await NightAsync("a", each => each is { Method: Method.Run, Seed: 1 } ? Passing(each, [rare]) : null);
 
-        for (var night = 0; night < 4; night++)
-            lives.Add(await NightAsync(_ => null) is var life ? $"{life.Stage} {life.Replays}" : "");
+        var lives = new List<FindingLife>();
+        foreach (var build in builds.Split(' '))
+            lives.Add(await NightAsync(build, _ => null));
 
-        Assert.That(lives, Is.EqualTo(["NotTried (3, 10)", "NotTried (6, 10)", "NotTried (9, 10)", "Gone (10, 10)"]));
+        Assert.That(string.Join(", ", lives.Select(life => $"{life.Stage} {life.Passed}")), Is.EqualTo(stages));
     }
 
     private static string SubjectOf(CampaignCase each) =>
@@ -293,20 +271,10 @@ public class ValidationVerdictTests : ValidationFixture
         each, failures,
         [new(SubjectOf(each), new Passed()), .. failures.Select(e => new TestResult(SubjectOf(each), new Failed(e.Id, e.Harm)))]);
 
-    private static CaseResult With(CampaignCase each, Occurrence[] occurrences, params TestResult[] ledger) =>
-        new(each.Number, occurrences.Length > 0 ? Validity.Invalid : Validity.Valid)
-        {
-            Details = new() { Ledger = ledger, Occurrences = occurrences },
-        };
-
     /// <returns>The only finding in the trend after this validation.</returns>
-    private async Task<FindingLife> NightAsync(Func<CampaignCase, CaseResult?> play)
+    private async Task<FindingLife> NightAsync(string build, Func<CampaignCase, CaseResult?> play)
     {
-        var first = Campaign;
-        Campaign = TrendFile.Continue(Trend, first);
-        var point = TrendPoint.Of(await PlayAsync(play, $"night-{++_nights}"), DateTimeOffset.UnixEpoch.AddDays(_nights));
-        Campaign = first;
-        point = point with { Systems = [point.Systems[0] with { Seconds = _nights }] };
-        return FindingLife.Of(TrendFile.Add(Trend, point, Assert.Fail)).Single();
+        Campaign = Continue(PlanOf(12), build);
+        return Record(await PlayAsync(play, $"from-{Campaign.FirstSeed}")).Findings.Single();
     }
 }

@@ -150,11 +150,13 @@ public class CampaignTests
         File.WriteAllText(In("node.dll"), "code");
         File.WriteAllText(In("plan.yaml"), $"worlds: [local]\n{fields.Replace("@", _folder.FullName)}");
         var plan = CampaignDefaults.Resolve(CampaignYaml.Load(In("plan.yaml"))).Plan;
-        var (before, same) = (await CampaignFingerprint.ComputeAsync(plan), await CampaignFingerprint.ComputeAsync(plan));
+        var (before, same) = (await FingerprintAsync(), await FingerprintAsync());
 
         File.AppendAllText(In(changed), "# changed\n");
 
-        Assert.That(before, Is.EqualTo(same).And.Not.EqualTo(await CampaignFingerprint.ComputeAsync(plan)));
+        Assert.That(before, Is.EqualTo(same).And.Not.EqualTo(await FingerprintAsync()));
+
+        async Task<string?> FingerprintAsync() => (await CampaignFingerprint.IdentifyAsync(plan, CancellationToken.None)).Fingerprint;
     }
 
     [Test, Slow]
@@ -217,7 +219,7 @@ public class CampaignTests
     }
 
     [Test]
-    public async Task A_damaged_trend_does_not_hide_the_verdict_and_a_truncated_one_is_continued()
+    public async Task A_damaged_trend_is_refused_before_the_first_test_and_a_truncated_one_is_continued()
     {
         File.WriteAllText(In("plan.yaml"), "seeds: 1\nsystems: [D01]");
         File.WriteAllText(In("damaged.jsonl"), "no night\n");
@@ -228,9 +230,9 @@ public class CampaignTests
         var cut = await Invocation.OfAsync([.. command, In("cut.jsonl")]);
         await Invocation.OfAsync([.. command, In("cut.jsonl")]);
 
-        Assert.That((damaged.ExitCode, cut.ExitCode), Is.EqualTo((ExitCode.Invalid, ExitCode.Invalid)), damaged.Error + cut.Error);
-        Assert.That(damaged.Error, Does.Contain("the trend chart was not updated").And.Contain("damaged.jsonl, line 1"));
-        Assert.That(File.ReadAllLines(In("cut.jsonl")), Has.Length.EqualTo(1), "who is through says so again, and that is no other night");
+        Assert.That((damaged.ExitCode, cut.ExitCode), Is.EqualTo((ExitCode.BadArguments, ExitCode.Invalid)), damaged.Error + cut.Error);
+        Assert.That((damaged.Output, File.ReadAllText(In("damaged.jsonl"))), Is.EqualTo(("", "no night\n")));
+        Assert.That(TrendFile.Read(In("cut.jsonl")).Nights, Has.One.Items, "a finished campaign that is run again is no other night");
         Assert.That(File.Exists(In("cut.svg")), Is.True);
     }
 

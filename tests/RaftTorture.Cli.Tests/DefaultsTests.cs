@@ -39,7 +39,7 @@ public sealed class DefaultsTests
             RunCommand.Resolve(["--key-count", "10", "--nemesis-interval", "5"]).Plan,
             FromFile("").Plan,
             FromFile("system: tiny-raft").Plan,
-            RunCommand.Resolve([.. first.Flags(), "--system", first.System, "--node-count", $"{first.NodesIn(campaign)}"]).Plan,
+            RunCommand.Resolve([.. first.Flags(), "--system", first.System, "--node-count", $"{first.Nodes}"]).Plan,
             Torture.Completed(new Plan { Seed = 1 }, new TortureTest(system)),
         ];
 

@@ -1,5 +1,5 @@
-using RaftTorture.Campaigns;
 using RaftTorture.Cli.Commands;
+using RaftTorture.Lockstep;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Tests;
@@ -22,7 +22,7 @@ public class RetestIdTests
         Assert.That(Find(typed, "crash-panic-in-append", "durable-vote"), Is.EqualTo(id));
 
     private static string Find(string typed, params string[] shipped) =>
-        RetestCommand.Find(typed, [.. Ids.Select(Known)], shipped.Select(Known)).Signature;
+        RetestCommand.Find(typed, [.. Ids.Select(Known)], shipped.Select(Known)).Id;
 
-    private static KnownFinding Known(string id) => new("netns", "my.yaml", id, 1);
+    private static Reproducer Known(string id) => new(id, 1);
 }

@@ -1,5 +1,6 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Engine.Campaigns;
+using RaftTorture.Lockstep;
 
 namespace RaftTorture.Cli.Tests;
 
@@ -29,5 +30,5 @@ public class ShippedReproducerTests
         Assert.That(IdsOf(system).Contains("deposed-read"), Is.EqualTo(isFound));
 
     private static IEnumerable<string> IdsOf(string system) =>
-        ReproducerFiles.ReadShipped(Validation.Create("test", system, "netns", 10, [Method.Rules])).Select(finding => finding.Signature);
+        ReproducerFiles.ReadShipped(Validation.Create("test", system, "netns", 10, [Method.Rules])).Select(finding => finding.Id);
 }

@@ -1,5 +1,6 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Cli.Progress;
+using RaftTorture.Lockstep;
 
 namespace RaftTorture.Cli.Tests;
 
@@ -14,7 +15,7 @@ public class ValidationProgressTests
             ? ("all counts", "5 of 21 rules passed, 0 failed", [])
             : ("all counts", "7 tests, 1 failed", ["crash-panic-runtime-error-invalid-memory-address"]));
 
-        var (line, _) = progress.Describe(TimeSpan.FromSeconds(65), soFar, CampaignCase.Of(plan).Take(2));
+        var (line, _) = progress.Describe(TimeSpan.FromSeconds(65), soFar, [Running(Method.Rules), Running(Method.Fuzz)]);
 
         Assert.That(line, Is.EqualTo(
             "1:05 of 3:30  found crash-panic-runtime-error-inval…; fuzz: 7 tests, 1 failed; rules: 5 of 21 rules passed, 0 failed"));
@@ -27,8 +28,10 @@ public class ValidationProgressTests
         var soFar = (ValidationSummary)CampaignSummary.Of(plan, Shard.Whole, new([], [], []));
         var progress = new ValidationProgress(_ => ("all counts", "brief counts", []));
 
-        var (line, _) = progress.Describe(TimeSpan.Zero, soFar, CampaignCase.Of(plan).Take(1));
+        var (line, _) = progress.Describe(TimeSpan.Zero, soFar, [Running(Method.Fuzz)]);
 
         Assert.That(line, Does.EndWith("fuzz: all counts"));
     }
+
+    private static CampaignCase Running(Method method) => new(0, "netns", "my.yaml", null, null, 1) { Method = method };
 }

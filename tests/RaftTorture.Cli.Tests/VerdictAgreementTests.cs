@@ -5,6 +5,7 @@ using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Campaigns;
 using RaftTorture.Engine.Campaigns;
+using RaftTorture.Lockstep;
 
 namespace RaftTorture.Cli.Tests;
 
@@ -42,7 +43,8 @@ public class VerdictAgreementTests
         var shard = Summarize(PlanOf(isValidation), new(1, 2), runs);
         var part = CampaignDirectory.At(Path.Combine(_folder.FullName, "part"), new(shard.Plan, "", shard.Shard));
         File.WriteAllLines(part.In("cases.jsonl"), shard.Cases.Select(e => JsonSerializer.Serialize(e.Result, JsonSerializerOptions.Web)));
-        Assert.That(CampaignResultWriter.Write(shard, part.Path, null, TextWriter.Null, TextWriter.Null), Is.EqualTo(ExitCode.Of(runs)));
+        Assert.That(CampaignResultWriter.Write(
+            shard, part.Path, null, TextWriter.Null, TextWriter.Null, new(".", [])), Is.EqualTo(ExitCode.Of(runs)));
 
         var merge = await Invocation.OfAsync("merge", part.Path, "--out", _folder.FullName);
 
@@ -59,7 +61,15 @@ public class VerdictAgreementTests
 
     private static CampaignSummary Summarize(CampaignPlan plan, Shard shard, Validity runs)
     {
-        var results = CampaignCase.Of(plan).Where(shard.Has).Select(each => new CaseResult(each.Number, runs) { Sentence = "It ended." });
+        var cases = plan.Name != "test"
+            ? CampaignCase.Of(plan).Where(shard.Has)
+            : [new(0, "netns", "my.yaml", null, null, 1) { Method = Method.Run }];
+        var results = cases.Select(each => new CaseResult(each.Number, runs)
+        {
+            Sentence = "It ended.",
+            Ran = each,
+            Tests = runs == Validity.Valid ? [new(Ledger.WholeMethod, new TrialOutcome.Passed())] : [],
+        });
         return CampaignSummary.Of(plan, shard, new([.. results], [], []));
     }
 
@@ -68,7 +78,7 @@ public class VerdictAgreementTests
     private string[] Write(CampaignSummary summary)
     {
         using var output = new StringWriter();
-        return Verdicts(CampaignResultWriter.Write(summary, _folder.FullName, trend: null, output, output), $"{output}");
+        return Verdicts(CampaignResultWriter.Write(summary, _folder.FullName, trend: null, output, output, new(".", [])), $"{output}");
     }
 
     /// <summary>Reads the verdict of each output that exists.</summary>

@@ -24,7 +24,7 @@ public class ValidateTests : SweepFixture
         var (exitCode, output, error) = await run.EndAsync();
 
         Assert.That(exitCode, Is.EqualTo(ExitCode.Invalid), output + error);
-        Assert.That(output, Does.Contain("both lead term").And.Match(@"rules .*--rule \w+-vote"));
+        Assert.That(output, Does.Contain("both lead term").And.Match(@"retest \S+ \S+/reproducers/\w+-vote\.yaml"));
         var files = Path.Combine(run.Store, "copy-validate", "latest");
         var ids = XDocument.Load(Path.Combine(files, "junit.xml")).Descendants("failure").Select(e => e.Parent!.Attribute("name")!.Value);
         Assert.That(ids.ToList(), Has.Some.EndsWith("-vote"));
@@ -44,7 +44,9 @@ public class ValidateTests : SweepFixture
         var journal = Path.Combine(files, "cases.jsonl");
         string[] flags = [TinyRaft(), "--budget", "30", "--node-count", "3", "--rate", "50", "--out", files, "--trend", trend];
         using var first = TortureRun.StartValidate(flags);
-        await first.UntilAsync(() => HasDecidedRun(journal) && HasDecidedSearch(files), "a decision", TimeSpan.FromMinutes(15));
+        await first.UntilAsync(
+            () => HasDecidedRun(journal) && HasDecidedOperations(journal) && HasDecidedSearch(files), "a decision",
+            TimeSpan.FromMinutes(15));
         Signals.Send(first.Process.Id, Signals.Terminate);
         var interrupted = await first.EndAsync();
         File.WriteAllText(journal, Regex.Replace(File.ReadAllText(journal), "(?<=\"spentSeconds\":)[0-9.]+", "3600"));
@@ -56,7 +58,7 @@ public class ValidateTests : SweepFixture
         Assert.That(output, Does.Match(
             @"no finding; [1-9]\d rules passed, [1-9][\d,]* of [\d,]+ fault classes covered.*, [1-9]\d* runs? valid"));
         Assert.That(output, Does.Not.Contain("skipped:"));
-        Assert.That(File.ReadAllLines(trend), Has.Length.EqualTo(1));
+        Assert.That(File.ReadAllLines(trend), Has.Length.EqualTo(2));
     }
 
     [Test]
@@ -73,7 +75,44 @@ public class ValidateTests : SweepFixture
         Assert.That(output, Does.Contain($"The node logs are in {run.Store}"));
     }
 
+    [TestCase("python3", "raise SystemExit('no such setting')", "does not start")]
+    [TestCase("env, 'V={version:new}', python3", "", "runs the same files")]
+    public async Task A_baseline_that_cannot_show_a_regression_is_refused_before_the_first_test(string command, string old, string message)
+    {
+        var (system, baseline) = (TinyRaft(), Path.Combine(Folder, "old"));
+        File.WriteAllText(system, File.ReadAllText(system).Replace("[python3", $"[{command}") + "# {version}\n");
+        File.WriteAllText(baseline, $"#!/usr/bin/env python3\n{old}\n");
+        if (OperatingSystem.IsLinux())
+            File.SetUnixFileMode(baseline, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        using var run = TortureRun.StartValidate(system, "--baseline", baseline);
+
+        var (exitCode, _, error) = await run.EndAsync();
+
+        Assert.That((exitCode, Directory.GetFileSystemEntries(run.Store).Length), Is.EqualTo((ExitCode.BadArguments, 0)), error);
+        Assert.That(error, Does.Contain(message));
+    }
+
+    [Test]
+    public async Task A_module_that_the_node_imports_is_part_of_its_build()
+    {
+        var (system, module) = (TinyRaft(("def main():", "import extra\n\n\ndef main():")), Path.Combine(Folder, "extra.py"));
+        var builds = new List<string>();
+        foreach (var text in new[] { "a = 1", "a = 1", "a = 22" })
+        {
+            File.WriteAllText(module, text);
+            var files = Path.Combine(Folder, $"files-{builds.Count}");
+            using var run = TortureRun.StartValidate(system, "--out", files);
+            await run.UntilAsync(() => File.Exists(Path.Combine(files, "cases.jsonl")), "the first case", TimeSpan.FromMinutes(1));
+            Signals.Send(run.Process.Id, Signals.Terminate);
+            await run.EndAsync();
+            builds.Add($"{JsonNode.Parse(File.ReadAllText(Path.Combine(files, "campaign.json")))!["plan"]!["build"]}");
+        }
+
+        Assert.That((builds[1] == builds[0], builds[2] == builds[0]), Is.EqualTo((true, false)));
+    }
+
     [TestCase("--budget=0", "out of range")]
+    [TestCase("--shard=1/257", "at most 256 shards")]
     [TestCase("--world=lockstep", "is not supported by validate")]
     [TestCase("--system-option=no=1", "has no option")]
     public async Task A_wrong_flag_is_refused_before_anything_is_written(string flag, string message)
@@ -90,11 +129,14 @@ public class ValidateTests : SweepFixture
     private static bool HasDecidedRun(string journal) =>
         File.Exists(journal) && Regex.IsMatch(File.ReadAllText(journal), """{"case":\d+,"validity":"(in)?valid",.*"coverage":\[""");
 
+    /// <summary>Whether the last operation test that tiny-raft supports has ended.</summary>
+    private static bool HasDecidedOperations(string journal) => File.ReadAllText(journal).Contains("\"subject\":\"empty-disk\"");
+
     /// <summary>Whether the search, which follows the rules, has hit a failure or has decided every activity so far.</summary>
     private static bool HasDecidedSearch(string files)
     {
-        var report = Path.Combine(files, "runs", "case-2", "latest", "method-result.json");
-        var entries = File.Exists(report) ? JsonNode.Parse(File.ReadAllText(report))!["result"]!["details"]!["ledger"] : null;
+        var report = Path.Combine(files, "runs", "case-1", "latest", "method-result.json");
+        var entries = File.Exists(report) ? JsonNode.Parse(File.ReadAllText(report))!["result"]!["tests"] : null;
         return new Ledger(entries.Deserialize<TestResult[]>(Json) ?? []).Decide(requiresPrerequisites: false) != Validity.Unknown;
     }
 }

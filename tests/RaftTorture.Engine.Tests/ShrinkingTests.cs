@@ -1,4 +1,3 @@
-using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Shrinking;
@@ -36,7 +35,7 @@ public sealed class ShrinkingTests : IDisposable
         var shrunk = await ShrinkAsync(plan => Needs(plan, "pause n5") && _tried.Count % (plan.TimeLimitSeconds < 60 ? 2 : 5) != 0);
 
         Assert.That((Faults(shrunk!.Plan).Single(), shrunk.Plan.Scenario[^1]), Is.EqualTo(("pause n5", "repeat")));
-        Assert.That((shrunk.Plan.TimeLimitSeconds, shrunk.Rate), Is.EqualTo((60.0, new FailureRate(8, 10))));
+        Assert.That((shrunk.Plan.TimeLimitSeconds, shrunk.Rate), Is.EqualTo((60.0, new Lockstep.FailureRate(8, 10))));
         Assert.That(_tried.TakeLast(10).Where(trial => trial.IsMeasurement).DistinctBy(trial => trial.Plan.Seed).Count(), Is.EqualTo(10));
     }
 

@@ -9,6 +9,8 @@ namespace RaftTorture.Lockstep.Tests;
 [Parallelizable(ParallelScope.All)]
 internal sealed class BaselineComparisonTests
 {
+    private static readonly Replays Nothing = new([], [], "new", "old");
+
     private static readonly EpisodeFailure Failure = new(
         [Episode.Parse("catch-up/behind: lost at message 1")],
         TrialFailure.AllIn(Verdict.Compose("trial", [new("linearizable", Validity.Invalid, "a write is lost")]), episode: null)[0],
@@ -20,32 +22,33 @@ internal sealed class BaselineComparisonTests
     [TestCase("F", "F", BaselineStatus.Open, 1)]
     [TestCase("ppF", "F", BaselineStatus.Open, 5)]
     [TestCase("p", "F", BaselineStatus.Regression, 8)]
-    [TestCase("p", "Fp", BaselineStatus.Regression, 18)]
-    [TestCase("p", "p", BaselineStatus.NotReproduced, 6)]
-    [TestCase("p", "Fpppppppppppp", BaselineStatus.NotReproduced, 24)]
+    [TestCase("p", "Fp", BaselineStatus.Regression, 22)]
+    [TestCase("p", "p", BaselineStatus.NotReproduced, 16)]
+    [TestCase("p", "Fpppppppppppp", BaselineStatus.Undecided, 24)]
     [TestCase("p", "Fppp", BaselineStatus.Undecided, 24)]
-    [TestCase("n", "F", BaselineStatus.Undecided, 11)]
-    [TestCase("O", "F", BaselineStatus.Undecided, 11)]
+    [TestCase("n", "F", BaselineStatus.Undecided, 4)]
+    [TestCase("O", "F", BaselineStatus.Undecided, 4)]
     public void The_replays_on_both_builds_decide_whether_a_failure_is_a_regression(
         string baseline, string here, BaselineStatus status, int trials)
     {
-        var (comparison, runs) = (new BaselineComparison(Failure, "kind"), new int[2]);
+        var (comparison, runs) = (new BaselineComparison(Failure), new int[2]);
+        var replays = Nothing;
 
-        while (!comparison.IsDone)
+        for (comparison.PlanNext(replays, hasRegression: false); !comparison.IsDone; comparison.PlanNext(replays, hasRegression: false))
         {
             var (results, run) = comparison.IsOnBaseline ? (baseline, runs[0]++) : (here, runs[1]++);
             var (episodes, result) = (comparison.Begin(), results[run % results.Length]);
             var other = Failure with { Observed = Failure.Observed with { Id = "two-leaders" } };
             EpisodeFailure[] failures = result == 'F' ? [Failure with { Episodes = episodes }] : result == 'O' ? [other] : [];
-            comparison.End(failures, failures is [] ? new(episodes[^1], result == 'n' ? "no step" : null) : null, hasRegression: false);
+            replays = replays.With(comparison.End(failures, failures is [] ? new(episodes[^1], result == 'n' ? "no step" : null) : null));
         }
 
-        Assert.That((comparison.Result.Status, runs.Sum()), Is.EqualTo((status, trials)));
+        Assert.That((comparison.Status, runs.Sum()), Is.EqualTo((status, trials)));
     }
 
     [Test]
     public void A_failure_without_any_replay_is_undecided() =>
-        Assert.That(new BaselineComparison(Failure, "kind").Result.Status, Is.EqualTo(BaselineStatus.Undecided));
+        Assert.That(Nothing.Compare("any", Failure.Symptom).Status, Is.EqualTo(BaselineStatus.Undecided));
 
     [TestCase(true, BaselineStatus.Open)]
     [TestCase(false, BaselineStatus.Regression)]
@@ -53,7 +56,7 @@ internal sealed class BaselineComparisonTests
     {
         var (broken, plan) =
             (Plain with { HangsAfterPowerCut = true }, new Plan { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"] });
-        var search = new FuzzSearch(plan, new EpisodeSearch(Activity.Select(["catch-up/behind"]), seed: 1), hasBaseline: true);
+        var search = new FuzzSearch(plan, new EpisodeSearch(Activity.Select(["catch-up/behind"]), seed: 1), compared: Nothing);
 
         for (var n = 0; n < 20 && search.Triage.All is not [{ Comparison.IsDone: true }] && search.Next(elapsedShare: 0) is { } next; n++)
         {
@@ -62,7 +65,8 @@ internal sealed class BaselineComparisonTests
             next.Add(new TrialEnd(cluster.Run(trial)) { Result = trial.Result });
         }
 
-        Assert.That(search.Ledger.Failures.Select(failure => failure.Baseline?.Status), Is.EqualTo([status]));
+        var (replays, failed) = (Nothing.With(search.ReplayResults), search.Ledger.Entries.Single(each => each.Failure is not null));
+        Assert.That(replays.Compare(failed.Test, failed.Failure!.Id).Status, Is.EqualTo(status));
         Assert.That(search.Triage.All.Single().IsRegression, Is.EqualTo(!isOld));
     }
 }

@@ -113,7 +113,6 @@ internal sealed class CheckTests
         Assert.That((search.Ledger.IsDecided("one-vote"), search.Ledger.Decide(requiresPrerequisites: true)),
             Is.EqualTo((true, Validity.Unknown)));
         Assert.That(search.Ledger.AbandonedChecks.Select(each => each.AbandonedCheck), Is.EqualTo(["digests"]));
-        Assert.That(search.Ledger.Decide(new VerdictPolicy { IsExpectedGap = gap => gap == "digests" }), Is.EqualTo(Validity.Valid));
     }
 
     [Test]

@@ -47,10 +47,10 @@ internal sealed class ClusterReuseTests
         Assert.That((found.IsBroken, search.IsSettled(found)), Is.EqualTo((false, true)));
         Assert.That(search.OutcomeOf(search.Tallies[1])!.State, Is.EqualTo(RuleState.FailedEarlier));
         Assert.That(search.Ledger.Decide(requiresPrerequisites: true), Is.EqualTo(Validity.Invalid));
-        var known = new Replay(found.Failure.Id, Passes: 1) { Rule = found.Rule, Trial = 0, AfterRules = [.. found.After] };
+        var known = new Reproducer(found.Failure.Id, Seed: 1) { RuleName = found.Rule.Name, Trial = 0, AfterRules = [.. found.After] };
         var retest = new RuleSearch(Three, [found.Rule], [known]);
         Assert.That(Run(retest, _ => ReadsEarly)[0], Is.EqualTo("one-vote/0 first-read/0"));
-        Assert.That(retest.ReplayResults.Single().FailedAgainAs, Is.EqualTo("first-read"));
+        Assert.That(retest.ReplayResults.Select(each => each.Failure?.Id), Does.Contain("first-read"));
     }
 
     [TestCase(Validity.Invalid)]

@@ -24,7 +24,7 @@ internal sealed class PowerCutTests
 
         Assert.That((ledger.IsDecided(rule), ledger.HasCompleted(PowerCutVerdict.Name)), Is.EqualTo((false, false)));
         Assert.That(ledger.Decide(requiresPrerequisites: false), Is.EqualTo(Validity.Unknown));
-        Assert.That(ledger.Decide(new VerdictPolicy { IsExpectedGap = PowerCutVerdict.Name.Equals }), Is.EqualTo(Validity.Valid));
+        Assert.That(ledger.AbandonedChecks.Select(each => each.AbandonedCheck), Is.EqualTo([PowerCutVerdict.Name]));
     }
 
     [Test]

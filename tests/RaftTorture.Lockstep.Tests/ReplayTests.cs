@@ -21,8 +21,8 @@ internal sealed class ReplayTests
     {
         var (buggy, fixedOne) = (Replay(Buggy, Known(PowerCut)).Single(), Replay(Plain, Known(PowerCut)).Single());
 
-        Assert.That((buggy.FailedAgainAs, buggy.Passed), Is.EqualTo((NoElection, 0)));
-        Assert.That((fixedOne.FailedAgainAs, fixedOne.Passed, fixedOne.OtherFailures.Count), Is.EqualTo(((string?)null, 3, 0)));
+        Assert.That((buggy.FailedAs, buggy.Passes), Is.EqualTo((NoElection, 0)));
+        Assert.That((fixedOne.FailedAs, fixedOne.Passes, fixedOne.OtherFailures.Count), Is.EqualTo(((string?)null, 3, 0)));
     }
 
     [Test]
@@ -31,7 +31,7 @@ internal sealed class ReplayTests
         var result = Replay(Plain with { HangsAfterPowerCut = true }, Known(PowerCut)).Single();
 
         Assert.That(
-            (result.FailedAgainAs, result.OtherFailures.Single(), result.Passed), Is.EqualTo(((string?)null, "no-restart-hangs", 0)));
+            (result.FailedAs, result.OtherFailures.Single(), result.Passes), Is.EqualTo(((string?)null, "no-restart-hangs", 0)));
     }
 
     [Test]
@@ -39,7 +39,7 @@ internal sealed class ReplayTests
     {
         var result = Replay(Buggy, Known(PowerCut) with { Id = "no-election", Trigger = null }).Single();
 
-        Assert.That(result.FailedAgainAs, Does.StartWith("no-election-after-"));
+        Assert.That(result.FailedAs, Does.StartWith("no-election-after-"));
     }
 
     [Test]
@@ -47,9 +47,9 @@ internal sealed class ReplayTests
     {
         var played = new List<string>();
 
-        var results = Replay(Plain, played, Known(PowerCut), Known(PowerCut) with { Id = "crash-sigsegv" });
+        var results = Replay(Plain, played, repeatShare: 1, Known(PowerCut), Known(PowerCut) with { Id = "crash-sigsegv" });
 
-        Assert.That((results[0].Passed, results[1].Passed, played.Count), Is.EqualTo((3, 3, 3)));
+        Assert.That((results[0].Passes, results[1].Passes, played.Count), Is.EqualTo((3, 3, 3)));
     }
 
     [Test]
@@ -57,7 +57,7 @@ internal sealed class ReplayTests
     {
         var played = new List<string>();
 
-        Replay(Plain, played, Known("catch-up/behind: lost at message 2"));
+        Replay(Plain, played, repeatShare: 1, Known("catch-up/behind: lost at message 2"));
 
         var messages = EpisodeTableTests.RunEpisodes(Plain, "catch-up/behind").Trial.Outcomes[0].Steps.Where(each => each.Bytes > 0);
         Assert.That(played, Is.SupersetOf(messages.Select(each => $"catch-up/behind: lost at {each.Step}")).And.Count.GreaterThan(4));
@@ -66,7 +66,7 @@ internal sealed class ReplayTests
     [TestCase(1.0, 3)]
     [TestCase(0.4, 1)]
     public void A_passing_replay_is_repeated_only_within_its_share_of_the_time(double share, int passes) =>
-        Assert.That(Replay(Plain, Known(PowerCut) with { RepeatShare = share }).Single().Passed, Is.EqualTo(passes));
+        Assert.That(Replay(Plain, [], share, Known(PowerCut)).Single().Passes, Is.EqualTo(passes));
 
     [Test]
     public void A_replay_does_not_pass_if_its_test_at_another_step_was_interrupted()
@@ -77,7 +77,7 @@ internal sealed class ReplayTests
         search.Next(0)!.Add(new TrialEnd(new Verdict("run", Validity.Unknown, ""), WhyStopped: "the time limit was reached"));
         MemoryCluster.Sweep(search, _ => Plain, Plain.Measure());
 
-        Assert.That(search.ReplayResults.Single().Passed, Is.Zero);
+        Assert.That(Counts(search, Known("catch-up/behind: lost at message 1"))[0].Passes, Is.Zero);
     }
 
     [Test]
@@ -85,7 +85,8 @@ internal sealed class ReplayTests
     {
         var (rule, system) = (Rule.Find("figure-8")!, Plain with { BatchEntries = 1000, BatchBytes = 8 << 20 });
         var (search, states) = (new RuleSearch(Three, [rule]), new List<RuleState>());
-        var retest = new RuleSearch(Three, [rule], replays: [new("inversion", Passes: 5) { Rule = rule, Trial = 3 }]);
+        var known = OfRule(rule, trial: 3, passes: 5) with { Id = "inversion" };
+        var retest = new RuleSearch(Three, [rule], replays: [known]);
 
         MemoryCluster.Sweep(retest, _ => system, Plain.Measure());
         MemoryCluster.Sweep(search, _ => system, Plain.Measure(), (_, _) =>
@@ -95,25 +96,25 @@ internal sealed class ReplayTests
         });
 
         Assert.That(states, Is.EqualTo([.. Enumerable.Repeat(RuleState.NotTested, rule.Variants - 1), RuleState.Untestable]));
-        Assert.That((search.Ledger.OpenSubjects().Count(), retest.ReplayResults.Single().Passed), Is.EqualTo((0, 5)));
+        Assert.That((search.Ledger.OpenSubjects().Count(), Counts(retest, known)[0].Passes), Is.EqualTo((0, 5)));
     }
 
     [Test]
     public void A_fault_whose_step_is_gone_moves_to_the_nearest_one() =>
-        Assert.That(Replay(Buggy, Known("catch-up/behind: power-cut at message 30")).Single().FailedAgainAs, Is.EqualTo(NoElection));
+        Assert.That(Replay(Buggy, Known("catch-up/behind: power-cut at message 30")).Single().FailedAs, Is.EqualTo(NoElection));
 
     [Test]
     public void A_replay_whose_fault_is_never_triggered_does_not_pass()
     {
         var result = Replay(Plain, Known("election/deposed: writes at message 1")).Single();
 
-        Assert.That((result.Passed, result.WhyNotTriggered), Is.EqualTo((0, "writes at message 1 had no observed effect")));
+        Assert.That((result.Passes, result.WhyNoPass), Is.EqualTo((0, "writes at message 1 had no observed effect")));
     }
 
     [TestCase(PowerCut, 0)]
     [TestCase("catch-up/behind crash=kill: power-cut at end", 3)]
     public void A_replay_with_a_kill_does_not_pass_if_the_finding_needs_a_power_cut(string episode, int passes) =>
-        Assert.That(Replay(Plain with { CanCutPower = false }, Known(episode)).Single().Passed, Is.EqualTo(passes));
+        Assert.That(Replay(Plain with { CanCutPower = false }, Known(episode)).Single().Passes, Is.EqualTo(passes));
 
     [TestCase("E01", true, "durable-vote", 0)]
     [TestCase(null, true, null, 5)]
@@ -121,24 +122,24 @@ internal sealed class ReplayTests
     public void A_violated_rule_is_replayed_with_its_trial_number(string? mutant, bool cutsPower, string? failedAs, int passes)
     {
         var (rule, system) = (Rule.Find("durable-vote")!, (mutant is null ? Plain : Plain.With(mutant)) with { CanCutPower = cutsPower });
-        var known = new Replay(rule.Name, Passes: 5) { Rule = rule, Trial = 0, Trigger = new(TriggerClass.PowerCut, IsTested: true) };
+        var known = OfRule(rule, trial: 0, passes: 5) with { Trigger = new(TriggerClass.PowerCut, IsTested: true) };
         var search = new RuleSearch(Three, [rule], replays: [known]);
 
         MemoryCluster.Sweep(search, _ => system, Plain.Measure());
 
-        Assert.That(search.ReplayResults.Select(result => (result.FailedAgainAs, result.Passed)), Is.EqualTo([(failedAs, passes)]));
+        Assert.That(Counts(search, known).Select(result => (result.FailedAs, result.Passes)), Is.EqualTo([(failedAs, passes)]));
     }
 
     [TestCaseSource(nameof(RuleNames))]
     public void A_finding_in_any_variant_of_a_rule_can_be_shown_to_be_fixed(string name)
     {
         var rule = Rule.Find(name)!;
-        Replay[] known = [.. Enumerable.Range(0, rule.Variants).Select(n => new Replay($"{n}", Passes: 1) { Rule = rule, Trial = n })];
+        Reproducer[] known = [.. Enumerable.Range(0, rule.Variants).Select(n => OfRule(rule, trial: n, passes: 1))];
         var search = new RuleSearch(new Plan { Seed = 1, LivenessSeconds = 1 }, [rule], replays: known);
 
         MemoryCluster.Sweep(search, _ => Plain, Plain.Measure());
 
-        Assert.That(search.ReplayResults.Where(each => each.Passed == 0).Select(each => (each.Id, each.WhyNotTriggered)), Is.Empty);
+        Assert.That(Counts(search, known).Where(each => each.Passes == 0).Select(each => each.WhyNoPass), Is.Empty);
     }
 
     [TestCase("E01", "durable-vote", TriggerClass.Restart)]
@@ -192,19 +193,30 @@ internal sealed class ReplayTests
         Assert.That(failure.Part!.Violations().First().FirstImpossible.Key, Does.StartWith("chain"));
     }
 
-    private static Replay Known(string episode) =>
-        new(NoElection, Passes: 3) { Episodes = [Episode.Parse(episode)], Trigger = new(TriggerClass.PowerCut, IsTested: true) };
-
-    private static List<ReplayResult> Replay(MemorySystem system, params Replay[] known) => Replay(system, [], known);
-
-    private static List<ReplayResult> Replay(MemorySystem system, List<string> played, params Replay[] known)
+    private static Reproducer Known(string episode) => new(NoElection, Seed: 1)
     {
-        var search = new FuzzSearch(Three, new EpisodeSearch([], seed: 1), replays: known);
+        Method = Method.Fuzz,
+        Episodes = [episode],
+        Trigger = new(TriggerClass.PowerCut, IsTested: true),
+        WantedPasses = 3,
+    };
+
+    private static Reproducer OfRule(Rule rule, int trial, int passes) =>
+        new(rule.Name, Seed: 1) { Method = Method.Rules, RuleName = rule.Name, Trial = trial, WantedPasses = passes };
+
+    private static List<ReplayCount> Counts(TrialSearch search, params Reproducer[] known) =>
+        [.. known.Select(new Replays([], [.. search.ReplayResults], build: null, baseline: null).Of)];
+
+    private static List<ReplayCount> Replay(MemorySystem system, params Reproducer[] known) => Replay(system, [], repeatShare: 1, known);
+
+    private static List<ReplayCount> Replay(MemorySystem system, List<string> played, double repeatShare, params Reproducer[] known)
+    {
+        var search = new FuzzSearch(Three, new EpisodeSearch([], seed: 1), replays: known) { RepeatShare = repeatShare };
         MemoryCluster.Sweep(search, _ => system, Plain.Measure(), (trial, _) =>
         {
             played.AddRange(trial.Plan.Episodes!);
             return false;
         });
-        return [.. search.ReplayResults];
+        return Counts(search, known);
     }
 }

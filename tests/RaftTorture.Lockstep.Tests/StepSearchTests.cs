@@ -63,12 +63,12 @@ internal sealed class StepSearchTests
     [Test]
     public void A_fault_that_no_longer_fires_at_its_step_is_replayed_where_it_does()
     {
-        var replay = new EpisodeReplay([new("wrong-data", Passes: 3) { Episodes = [Episode.Parse(Reproducer)] }]);
+        var replay = new EpisodeReplay([new("wrong-data", Seed: 1) { Episodes = [Reproducer], WantedPasses = 3 }]);
 
-        while (replay.WantsTrial(0) && replay.Begin() is ([var episode], var moved))
+        while (replay.WantsTrial(mayRepeat: true) && replay.Begin() is ([var episode], var moved))
             replay.End(moved, [Outcome(episode) with { WhyNot = episode.Faults[0].Step.Number == 6 ? null : "no effect" }], [], null);
 
-        Assert.That(replay.Results(new([])).Single().Passed, Is.EqualTo(3));
+        Assert.That(replay.Results(new([])).Single(each => each.Outcome is TrialOutcome.Passed).Count, Is.EqualTo(3));
     }
 
     private static EpisodeOutcome Outcome(Episode episode) => new(episode, WhyNot: null) { Steps = [.. Today], WasChecked = true };

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Scenarios.Plans;
 
@@ -29,15 +30,20 @@ public partial class CampaignPageTests
         };
         CampaignSummary[] nights =
         [
-            Night(["processes", "logs"]), Night(["processes"]), Night(["linearizable StaleRead", "processes"]),
+            Night(["processes", "logs"]), Night(["processes"]), Night(["processes", "processes", "processes", "linearizable StaleRead"]),
             Night(["processes", "logs", "set LostElement"], story),
         ];
         var start = new DateTimeOffset(2026, 1, 1, 3, 0, 0, TimeSpan.Zero);
-        var trend = nights.Select((night, day) => TrendPoint.Of(night, start.AddDays(day)));
+        var trend = new Trend();
+        foreach (var (day, night) in nights.Index())
+        {
+            // A finding that has always reproduced is gone after one campaign that passes its seed.
+            var lives = trend.Findings.Select(life => life with { Reproducer = life.Reproducer! with { Rate = new(30, 30) } });
+            trend = (trend with { Findings = [.. lives], Results = [] })
+                .After(night with { Began = [start.AddDays(day)] }, start.AddDays(day));
+        }
 
-        // A finding that has always reproduced is gone after one campaign without it.
-        return CampaignPage.Render(
-            nights[^1], [.. trend.Select(night => night with { Replays = [.. night.Replays.Select(e => e with { Rate = new(30, 30) })] })]);
+        return CampaignPage.Render(nights[^1], trend with { Findings = trend.LivesOf(Plan.Name) });
     }
 
     [Test]
@@ -60,7 +66,7 @@ public partial class CampaignPageTests
         {
             "likely cause deposed-read: 1", "likely cause missing-flush: 3", "logs: 1",
         }));
-        Assert.That(CampaignPage.Render(summary, []), Does.Contain("Sentence of missing-flush."));
+        Assert.That(CampaignPage.Render(summary, new()), Does.Contain("Sentence of missing-flush."));
     }
 
     [Test]
@@ -72,7 +78,7 @@ public partial class CampaignPageTests
                 "clock jump", 0, 0, [], "needs root")],
         };
 
-        var page = CampaignPage.Render(CampaignSummary.Of(Plan, Shard.Whole, new([Valid(0, 0), Valid(1, 1), Valid(2, 2)], [], [])), []);
+        var page = CampaignPage.Render(CampaignSummary.Of(Plan, Shard.Whole, new([Valid(0, 0), Valid(1, 1), Valid(2, 2)], [], [])), new());
 
         Assert.That(page, Does.Contain("3 runs set up 1 of 2 situations").And.Contain("<td>blackout</td><td>3</td>"));
         Assert.That(page, Does.Contain("needs root").And.Not.Contain("too slow"));
@@ -104,7 +110,7 @@ public partial class CampaignPageTests
     [Test]
     public void The_grid_and_the_totals_count_the_runs()
     {
-        var page = CampaignPage.Render(Night(["processes"]), []);
+        var page = CampaignPage.Render(Night(["processes"]), new());
 
         Assert.That(Texts(page, "<th scope=\"col\">(.*?)</th>"), Is.EqualTo(new[]
         {
@@ -134,8 +140,8 @@ public partial class CampaignPageTests
     [Test]
     public void A_campaign_that_is_not_complete_is_not_valid()
     {
-        Assert.That(CampaignPage.Render(Night([]), []), Does.Contain("class=\"verdict valid\"").And.Not.Contain("id=\"findings\""));
-        Assert.That(CampaignPage.Render(Night([]) with { IsComplete = false }, []),
+        Assert.That(CampaignPage.Render(Night([]), new()), Does.Contain("class=\"verdict valid\"").And.Not.Contain("id=\"findings\""));
+        Assert.That(CampaignPage.Render(Night([]) with { IsComplete = false }, new()),
             Does.Contain("class=\"verdict unknown\"").And.Contain("incomplete"));
     }
 
@@ -148,7 +154,7 @@ public partial class CampaignPageTests
         var story = new ShrunkFailure(0, markup, IsSmallest: false, [markup], markup, []);
         var outcome = CampaignSummary.Of(plan, Shard.Whole, new CampaignResults([result], [], [story]));
 
-        var page = CampaignPage.Render(outcome, [TrendPoint.Of(outcome, default), TrendPoint.Of(outcome, default)]);
+        var page = CampaignPage.Render(outcome, new() { Nights = [TrendPoint.Of(outcome, default), TrendPoint.Of(outcome, default)] });
 
         Assert.That(page, Does.Not.Contain("<img").And.Not.Contain("href=\"javascript:").And.Contain("&lt;img src=x&gt;&quot;{{main}}"));
     }

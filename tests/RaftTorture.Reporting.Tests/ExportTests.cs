@@ -71,7 +71,7 @@ public class ExportTests
     {
         var plan = new CampaignPlan { Name = "night", Systems = [.. systems], Worlds = ["netns"], Seeds = 1 };
 
-        var files = CampaignFiles.Of(CampaignSummary.Of(plan, Shard.Whole, new([], [], [])), []);
+        var files = CampaignFiles.Of(CampaignSummary.Of(plan, Shard.Whole, new([], [], [])), new());
 
         Assert.That(files.Single(file => file.Name == "results.sarif").Text, Does.Contain($"\"uri\": \"{uri}\""));
     }

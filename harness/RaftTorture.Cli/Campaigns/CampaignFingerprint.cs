@@ -2,34 +2,48 @@ using RaftTorture.Campaigns;
 using RaftTorture.Cli.Commands;
 using RaftTorture.Docker;
 using RaftTorture.Engine.Campaigns;
+using RaftTorture.Engine.Methods;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 
 namespace RaftTorture.Cli.Campaigns;
 
-/// <summary>Computes the <see cref="CampaignIdentity.Fingerprint"/> of a campaign, which covers all its systems and controls.</summary>
+/// <summary>Identifies the build of a campaign, which covers all its systems and controls.</summary>
 internal static class CampaignFingerprint
 {
     /// <summary>The flags of <c>run</c> whose value is a file that determines what is tested.</summary>
     private static readonly string[] FileFlags = ["--node-binary", "--other-node-binary", "--bin", "--plan"];
 
-    /// <returns>Null if the campaign tests only the nodes that come with the tool.</returns>
-    public static async Task<string?> ComputeAsync(CampaignPlan plan)
+    /// <returns>The plan with the id of that build, and its <see cref="CampaignIdentity.Fingerprint"/>.</returns>
+    public static async Task<(CampaignPlan Plan, string? Fingerprint)> IdentifyAsync(CampaignPlan plan, CancellationToken interrupt)
     {
-        var hashes = new List<string?>();
+        var (hashes, used, images) = (new List<string?>(), new List<string>(), new List<string>());
         var cases = CampaignCase.Of(plan with { Seeds = 1 }).Where(each => each.World != CampaignPlan.SimulatedWorld);
         foreach (var each in cases.DistinctBy(each => (each.World, each.System)))
         {
-            var run = RunCommand.Resolve([.. each.Flags(), .. CampaignDefaults.FlagsOf(each.System), .. plan.RunFlags]);
-            hashes.Add(run.World.SpeaksMaelstrom
-                ? Installation.HashOf(run.Plan.System)
-                : run.System?.Fingerprint(run.Plan, await ImageIdsAsync(run)));
+            string[] flags = [.. each.Flags(), .. CampaignDefaults.FlagsOf(each.System), .. plan.RunFlags];
+            var run = RunCommand.Resolve(flags);
+            var ids = run.World.SpeaksMaelstrom ? [] : await ImageIdsAsync(run);
+            hashes.Add(run.World.SpeaksMaelstrom ? Installation.HashOf(run.Plan.System) : run.System?.Fingerprint(run.Plan, ids));
+            images.AddRange(ids);
+            used.AddRange(run.World.SpeaksMaelstrom ? [run.Plan.System] : run.System?.Files(run.Plan) ?? []);
+            if (run is not { System: not null, World: { HasRemoteHosts: false, HasContainers: false, SpeaksMaelstrom: false } })
+                continue;
+            var subject = ValidationOptions.SubjectOf(RunCommand.Parse(flags), run);
+            used.AddRange(await new BuildSurvey(ValidationOptions.StartAsync).ListFilesAsync(subject, plan, isBaseline: false, interrupt));
         }
 
         var words = plan.RunFlags.SelectMany(flag => flag.Split('=', 2)).ToList();
-        var files = words.Skip(1).Where((_, before) => FileFlags.Contains(words[before]));
-        hashes.AddRange(files.SelectMany(WithAssemblies).Select(Installation.HashOf));
-        return hashes.TrueForAll(hash => hash is null) ? null : SystemFactory.Combine(hashes);
+        var files = words.Skip(1).Where((_, before) => FileFlags.Contains(words[before])).SelectMany(WithAssemblies).ToList();
+        hashes.AddRange(files.Select(Installation.HashOf));
+        if (hashes.TrueForAll(hash => hash is null))
+            return (plan with { Build = CampaignOptions.BuildName }, null);
+        var commit = plan.Systems.Select(system => SystemName.Parse(system).Name).Concat(files).FirstOrDefault(File.Exists) is { } file
+            ? SourceCommit.Of(file)
+            : null;
+        var build = new TestedBuild([.. used, .. files], [.. images, .. RealCases.SystemFlags(plan.RunFlags)], commit);
+        return (plan with { Build = build.Id, Commit = commit?.PublicHash }, SystemFactory.Combine(hashes) + build.Hash);
     }
 
     /// <summary>The code of a .NET program is in the assemblies beside it, and its executable is the same in every build.</summary>

@@ -2,10 +2,14 @@ using System.CommandLine;
 using System.Security.Cryptography;
 using RaftTorture.Campaigns;
 using RaftTorture.Cli.Commands;
+using RaftTorture.Cli.Progress;
 using RaftTorture.Engine.Campaigns;
+using RaftTorture.Engine.Methods;
+using RaftTorture.Lockstep;
 using RaftTorture.Mutants;
 using RaftTorture.Raft;
 using RaftTorture.Replica;
+using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Simulation.Runs;
@@ -57,7 +61,7 @@ internal sealed class CampaignOptions
     };
 
     /// <summary>Identifies this build. The same sources, built in the same directory, give the same name.</summary>
-    private static string BuildName =>
+    public static string BuildName =>
         Convert.ToHexStringLower(SHA256.HashData([.. Deciding.SelectMany(type => type.Module.ModuleVersionId.ToByteArray())])[..8]);
 
     /// <summary>The trend file that the flags name, or else the one of this name in the store.</summary>
@@ -67,41 +71,50 @@ internal sealed class CampaignOptions
     /// <summary>Opens the directory of a campaign, runs its remaining cases, and writes the result.</summary>
     /// <param name="isBisection">Whether it is one step of a bisection, all of which must use the same seeds.</param>
     /// <param name="runCasesAsync">Runs the cases, and returns whether the campaign is complete.</param>
-    /// <param name="fingerprint">See <see cref="CampaignIdentity.Fingerprint"/>.</param>
+    /// <param name="identifyAsync">
+    /// Adds the id of the build to the plan, and returns its <see cref="CampaignIdentity.Fingerprint"/>.
+    /// </param>
     /// <param name="saved">The reproducers that a validation runs first.</param>
+    /// <param name="usesTrend">False if it neither reads nor changes one, whatever the flags say.</param>
     /// <returns>One of <see cref="ExitCode"/>.</returns>
     public async Task<int> RunAsync(
         ParseResult parsed, CampaignPlan plan, bool isBisection, Func<CampaignDirectory, CancellationToken, Task<bool>> runCasesAsync,
-        string? fingerprint = null, IReadOnlyList<KnownFinding>? saved = null)
+        Func<CampaignPlan, CancellationToken, Task<(CampaignPlan Plan, string? Fingerprint)>> identifyAsync,
+        IReadOnlyList<Reproducer>? saved = null, bool usesTrend = true)
     {
+        var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
         var part = plan.IsRetest ? null : parsed.GetValue(Part) ?? Environment.GetEnvironmentVariable(ShardVariable);
         var shard = string.IsNullOrEmpty(part) ? Shard.Whole : Shard.Parse(part);
+        var isPartOfValidation = plan.Methods is not null && shard != Shard.Whole;
+        if (isPartOfValidation && shard.Count > Validation.MaxShards)
+            throw new PlanException($"a validation must have at most {Validation.MaxShards} shards, not {shard.Count}");
 
         // The shards of a campaign share no trend, and must agree on their seeds. So must the versions of a bisection.
         var isWhole = shard == Shard.Whole && !isBisection;
-        var trend = parsed.GetValue(Trend) is not null || (isWhole && parsed.GetValue(Out) is null)
+        var trend = usesTrend && (parsed.GetValue(Trend) is not null || (isWhole && parsed.GetValue(Out) is null))
             ? Path.GetFullPath(TrendOf(parsed, plan.Name))
-            : null; // A partial campaign must not update the trend: it would report the other parts' findings as gone.
-        if (trend is not null)
-            TrendPath.Demand(trend);
-        var isPartOfValidation = plan.Methods is not null && shard != Shard.Whole;
-        var continued = (isWhole || isPartOfValidation) && trend is not null && !plan.IsRetest ? TrendFile.Continue(trend, plan) : plan;
+            : null;
+        var history = trend is null ? new() : TrendFile.Open(trend);
+        using var interrupt = new Interrupt(
+            $"Stopping.{(plan.IsRetest ? "" : " Run the same command again to resume.")} Press Ctrl-C again to quit at once.");
+        (plan, var fingerprint) = await identifyAsync(plan, interrupt.Token);
+        plan = isWhole || isPartOfValidation ? history.Continue(plan) : plan;
 
-        // All shards of a validation must read the same trend, so only `merge` writes the next one.
-        if (isPartOfValidation)
-            (continued, trend) = (Validation.Divide(continued, shard), null);
-        var identity = new CampaignIdentity(continued.WithSaved(saved ?? []), BuildName, shard)
+        // Only `merge` writes the trend of shards, because each has tested only a part.
+        trend = isPartOfValidation || IsOlderThanTrend(plan, history, Warn) ? null : trend;
+        var identity = new CampaignIdentity(plan.WithSaved(saved ?? []), BuildName, shard)
         {
             Fingerprint = fingerprint,
             Began = DateTimeOffset.UtcNow,
         };
-        var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
         var directory = parsed.GetValue(Out) is { } path
             ? CampaignDirectory.At(isBisection ? Path.Combine(path, plan.Name) : path, identity)
             : CampaignDirectory.InStore(parsed.GetRequiredValue(Store), FolderOf(plan), identity, DateTimeOffset.UtcNow, Warn);
+        if (directory.HasLostResults())
+            throw new PlanException($"{directory.Path} has lost results, because its journal is missing or cut: choose another directory");
         using var claim = directory.Claim();
         plan = directory.Identity.Plan;
-        var before = directory.Journal(Warn).Results.Count;
+        var before = directory.Journal(Warn).Results.Count(result => !result.HasOnlyBegun);
         var resumed = before > 0 && !directory.IsFinished ? $", resumed after {before} runs" : "";
         var seeds = (shard == Shard.Whole ? "" : $", shard {shard}") + (plan.FirstSeed == 1 ? "" : $", from seed {plan.FirstSeed}")
             + (plan.Known?.Count ?? 0) switch { 0 => "", 1 => ", with 1 known finding", var many => $", with {many} known findings" };
@@ -111,20 +124,28 @@ internal sealed class CampaignOptions
             ? $"campaign {plan.Name}{seeds}{resumed}, files in {directory.Path}"
             : plan.IsRetest ? VisibleText.Of($"Retesting {English.Count(plan.Known!.Count, "known finding")} of {plan.Systems[0]}")
             : VisibleText.Of($"validating {plan.Systems[0]} for {plan.BudgetMinutes} min{seeds}{(before > 0 ? ", resumed" : "")}"));
-        var retestFlags = CampaignResultWriter.RetestFlags(parsed, Store, Trend);
-        using var interrupt = new Interrupt(
-            $"Stopping.{(plan.IsRetest ? "" : " Run the same command again to resume.")} Press Ctrl-C again to quit at once.");
+        if (!directory.IsFinished && plan.Methods is not null && Obligations.WhyPowerCutsAreMissing(plan) is { } why)
+            Warn($"the verdict cannot be valid: {why}");
+        var commands = new CommandContext(RunConclusion.Shown(directory.Path), CampaignResultWriter.RetestFlags(parsed, Store, Trend));
         var running = directory.IsFinished ? Task.FromResult(true) : runCasesAsync(directory, interrupt.Token);
         await Task.WhenAny(running, Task.Delay(Timeout.Infinite, interrupt.Token));
         if (await Task.WhenAny(running, Task.Delay(MaxStopDelay)) != running)
-            CampaignOutput.Save(Summarize(isComplete: false), directory.Path, trend, Warn, retestFlags);
+            CampaignOutput.Save(directory.Summarize(isComplete: false), directory.Path, trend, Warn, commands);
         var isComplete = await running;
-        var exitCode = CampaignResultWriter.Write(Summarize(isComplete), directory.Path, trend, output, error, retestFlags);
+        var exitCode = CampaignResultWriter.Write(directory.Summarize(isComplete), directory.Path, trend, output, error, commands);
         return !parsed.GetValue(DefersVerdict) || !isComplete ? exitCode : directory.IsFinished ? ExitCode.Valid : ExitCode.InternalError;
 
-        CampaignSummary Summarize(bool isComplete) => CampaignSummary.Of(plan, shard, directory.Journal()) with { IsComplete = isComplete };
-
         void Warn(string line) => Failure.Say(line, error);
+    }
+
+    /// <summary>A finding that an older commit lacks is not fixed, so a step of a bisection must not change the trend.</summary>
+    private static bool IsOlderThanTrend(CampaignPlan plan, Trend trend, Action<string> warn)
+    {
+        var latest = trend.Nights.FindLast(night => night.Name == plan.Name && night.Commit is not null)?.Commit;
+        if (latest is null || plan.Commit is null || SourceCommit.Of(SystemName.Parse(plan.Systems[0]).Name)?.IsBefore(latest) is not true)
+            return false;
+        warn($"the trend is not updated, because it already has the later commit {latest[..Math.Min(latest.Length, 12)]}");
+        return true;
     }
 
     /// <summary>Says that the verdict which follows is an old one, wherever that verdict is printed.</summary>

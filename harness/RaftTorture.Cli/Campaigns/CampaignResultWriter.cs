@@ -16,21 +16,20 @@ internal static class CampaignResultWriter
     /// <param name="trend">A file with a line for each campaign, to which this one is added; null for none.</param>
     /// <param name="output">Receives the result.</param>
     /// <param name="error">Receives problems with the files, which do not affect the verdict.</param>
-    /// <param name="retestFlags">The flags with which <c>retest</c> finds that trend file.</param>
     /// <returns>One of <see cref="ExitCode"/>.</returns>
     public static int Write(
         CampaignSummary outcome, string directory, string? trend, TextWriter output, TextWriter error,
-        IReadOnlyList<string>? retestFlags = null)
+        CommandContext commands)
     {
-        var (campaigns, summary) = CampaignOutput.Save(outcome, directory, trend, line => Failure.Say(line, error), retestFlags);
+        var (history, summary) = CampaignOutput.Save(outcome, directory, trend, line => Failure.Say(line, error), commands);
         if (outcome is ValidationSummary validation)
-            ValidationTerminal.Write(Terminal.Open(output), new(validation, campaigns, retestFlags), RunConclusion.Shown(directory));
+            ValidationTerminal.Write(Terminal.Open(output), new(validation, history, commands), commands.Directory);
         else
-            Print(outcome, FindingLife.Of(campaigns), directory, output);
+            Print(outcome, history.Findings, directory, output);
         if (summary is not null)
         {
             CampaignOutput.Try(() => CiJobOutput.Summarize(summary), line => Failure.Say(line, error));
-            CiJobOutput.Annotate(CampaignTrials.Of(outcome, campaigns), output);
+            CiJobOutput.Annotate(CampaignTrials.Of(outcome, history, commands), output);
         }
 
         return ExitCode.Of(outcome.Validity);
@@ -51,7 +50,7 @@ internal static class CampaignResultWriter
     /// </summary>
     private static void Print(CampaignSummary outcome, IReadOnlyList<FindingLife> lives, string directory, TextWriter output)
     {
-        var rest = outcome.IsComplete ? $"files in {directory}" : "interrupted, run the same command again to resume";
+        var rest = outcome.IsComplete ? $"files in {directory}" : outcome.Trouble ?? "interrupted, run the same command again to resume";
         var verdict = $"{VerdictWords.Symbol(outcome.Validity)} {VerdictWords.Word(outcome.Validity)}";
         if (outcome.Validity != Validity.Valid)
             PrintDetails(outcome, directory, output);

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using RaftTorture.Campaigns;
 using RaftTorture.Cli.Commands;
 using RaftTorture.Cli.Help;
@@ -43,6 +44,13 @@ internal sealed class ValidationOptions
 
     public CampaignOptions Campaign { get; } = new();
 
+    public Option<string?> Baseline { get; } = new("--baseline")
+    {
+        HelpName = "VERSION",
+        Description = "Fail only on regressions: replay each failing test on this older build, and accept the bugs that it has too. "
+            + "VERSION is what may follow @ in SYSTEM: a version, an image tag or a path.",
+    };
+
     public void AddFlagsOfRun(DocumentedCommand command)
     {
         var all = PlanOptions.Create().ToDictionary(each => each.Option.Name, each => each.Option);
@@ -55,11 +63,10 @@ internal sealed class ValidationOptions
     }
 
     /// <summary>Reads the target file, and makes the plan of its validation.</summary>
-    /// <param name="baseline">The version with which failures are compared; null for none.</param>
     /// <exception cref="PlanException">The target file or a flag is wrong.</exception>
-    public PreparedValidation Prepare(ParseResult parsed, double minutes, string? baseline = null, params string[] moreFlags)
+    public PreparedValidation Prepare(ParseResult parsed, double minutes, params string[] moreFlags)
     {
-        var system = parsed.GetRequiredValue(System);
+        var (system, baseline) = (parsed.GetRequiredValue(System), parsed.GetValue(Baseline));
         string[] flags =
         [
             .. _passedOn.SelectMany(option => (parsed.GetResult(option)?.Tokens ?? []).Select(token => $"{option.Name}={token.Value}")),
@@ -67,15 +74,16 @@ internal sealed class ValidationOptions
         ];
         var (olderRun, older) = baseline is null ? default : Resolve(WithBaseline(system, baseline), flags, parsed, baseline: null);
         var (run, subject) = Resolve(system, flags, parsed, older);
-        var plan = subject.CreateCampaign(system, minutes) with { RunFlags = [.. flags], Commit = SourceCommit.Of(system) };
-        return new(run, subject, plan with { Baseline = older is null ? null : new(baseline!, older.Fingerprint([])) })
+        var plan = subject.CreateCampaign(system, minutes) with
         {
-            Baseline = olderRun,
+            RunFlags = [.. flags],
+            Baseline = baseline is null ? null : new(baseline, null),
         };
+        return new(run, subject, plan) { Baseline = olderRun };
     }
 
     /// <returns>One of <see cref="ExitCode"/>.</returns>
-    public async Task<int> RunAsync(ParseResult parsed, PreparedValidation validation)
+    public async Task<int> RunAsync(ParseResult parsed, PreparedValidation validation, bool usesTrend = true)
     {
         var (run, subject, plan) = validation;
         if (string.Join('\n', plan.Problems()) is { Length: > 0 } problems)
@@ -91,21 +99,26 @@ internal sealed class ValidationOptions
         {
             // A tag may name another image tomorrow, and that image may lack today's open bugs.
             using var watch = await ImageWatch.OpenAsync(tagged.Plan, tagged.System, CancellationToken.None);
-            var fingerprint = string.Join(' ', [plan.Baseline!.Fingerprint, .. watch.ImageIds]);
-            plan = plan with { Baseline = plan.Baseline with { Fingerprint = fingerprint } };
+            subject.Baseline!.Images = watch.ImageIds;
         }
 
         var saved = plan.IsRetest ? [] : ReproducerFiles.Read(ReproducerFiles.FolderOf(plan.Systems[0]), plan);
         using var images = run.World.HasContainers ? await ImageWatch.OpenAsync(run.Plan, run.System, CancellationToken.None) : null;
-        return await Campaign.RunAsync(
-            parsed, plan, isBisection: false, RunUntilLostAsync, subject.Fingerprint(images?.ImageIds ?? []), saved);
+        subject.Images = images?.ImageIds ?? [];
+        var surveying = Stopwatch.StartNew();
+        return await Campaign.RunAsync(parsed, plan, isBisection: false, RunUntilLostAsync, IdentifyAsync, saved, usesTrend);
+
+        async Task<(CampaignPlan, string?)> IdentifyAsync(CampaignPlan begun, CancellationToken interrupt) => (
+            await new BuildSurvey(StartAsync)
+                .IdentifyAsync(subject, begun, line => Failure.Say(line, parsed.InvocationConfiguration.Error), interrupt),
+            subject.Fingerprint());
 
         async Task<bool> RunUntilLostAsync(CampaignDirectory directory, CancellationToken interrupt)
         {
             var lost = images?.Watchdog.Lost ?? CancellationToken.None;
             using var end = CancellationTokenSource.CreateLinkedTokenSource(interrupt, lost);
             await using var _ = lost.Register(() => Failure.Say(images!.Watchdog.WhyLost!, parsed.InvocationConfiguration.Error));
-            return await RunCasesAsync(parsed, subject, directory, end.Token);
+            return await RunCasesAsync(parsed, subject, directory, surveying.Elapsed, end.Token);
         }
     }
 
@@ -118,11 +131,12 @@ internal sealed class ValidationOptions
         if (run.World is { IsStepped: true } or { HasRemoteHosts: true } or { SpeaksMaelstrom: true })
             throw new PlanException(
                 $"--world {run.World.Name} is not supported by {parsed.CommandResult.Command.Name}: choose netns, docker or local");
-        return (run, new(written, run.System, each => ResolvedPlan.Resolve(each, PlanOrigin.CommandLine, run.System).Plan)
-        {
-            Baseline = baseline,
-        });
+        return (run, SubjectOf(written, run, baseline));
     }
+
+    /// <param name="written">The plan of the flags, without defaults.</param>
+    public static ValidationSubject SubjectOf(Plan written, ResolvedPlan run, ValidationSubject? baseline = null) =>
+        new(written, run.System, each => ResolvedPlan.Resolve(each, PlanOrigin.CommandLine, run.System).Plan) { Baseline = baseline };
 
     /// <summary>Returns the system with the baseline in place of its version, or of the newer of its two versions.</summary>
     private static string WithBaseline(string system, string version)
@@ -136,7 +150,7 @@ internal sealed class ValidationOptions
     }
 
     /// <summary>Runs a method in a child process. If that fails, its log gets the whole error, because a bug report needs it.</summary>
-    private static async Task<string?> StartAsync(Plan plan, RunDirectory files, CancellationToken interrupt)
+    public static async Task<string?> StartAsync(Plan plan, RunDirectory files, CancellationToken interrupt)
     {
         var child = await ChildRun.RunAsync([.. OwnProgram.Command(), ValidateCommand.MethodCommand, files.Path], interrupt);
         if (child.ExitCode == ExitCode.Valid)
@@ -146,7 +160,7 @@ internal sealed class ValidationOptions
     }
 
     private async Task<bool> RunCasesAsync(
-        ParseResult parsed, ValidationSubject subject, CampaignDirectory directory, CancellationToken interrupt)
+        ParseResult parsed, ValidationSubject subject, CampaignDirectory directory, TimeSpan spent, CancellationToken interrupt)
     {
         var (plan, maxJobs) = (directory.Identity.Plan, parsed.GetValue(Campaign.Jobs));
         var cases = new ValidationCases(subject, directory, StartAsync, maxJobs)
@@ -154,7 +168,7 @@ internal sealed class ValidationOptions
             Shrinker = new RealCases(
                 plan, directory, OwnProgram.Command(), CampaignDefaults.FlagsOf, JobPool.For(plan.Worlds[0], maxJobs, _ => { })),
         };
-        var run = new CampaignRun(plan, directory.Identity.Shard, directory, _ => cases, report: _ => { });
+        var run = new CampaignRun(plan, directory.Identity.Shard, directory, _ => cases, report: _ => { }) { Spent = spent };
         var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
         using var line = new ProgressLine(Terminal.Open(Terminal.IsTerminal(output) ? output : error), TimeSpan.FromMinutes(1));
         var running = Task.Run(() => run.PlayAsync(interrupt), CancellationToken.None);

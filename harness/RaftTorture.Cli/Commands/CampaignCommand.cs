@@ -4,6 +4,7 @@ using RaftTorture.Cli.Campaigns;
 using RaftTorture.Cli.Help;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Jobs;
+using RaftTorture.Running;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 
@@ -47,7 +48,7 @@ public sealed class CampaignCommand
     private Task<int> PlayAsync(ParseResult parsed)
     {
         var written = CampaignYaml.Load(ShippedFiles.Resolve(ShippedFiles.Campaigns, parsed.GetRequiredValue(_plan)));
-        var (plan, notes) = CampaignDefaults.Resolve(written);
+        var (plan, notes) = CampaignDefaults.Resolve(written with { RunFlags = [.. GivenSecrets.HideInFlags(written.RunFlags)] });
         foreach (var system in plan.Worlds.Contains(CampaignPlan.SimulatedWorld) ? plan.Systems.Concat(plan.Controls) : [])
             SimulatedCases.Demand(system);
         if (parsed.GetValue(_bisect) && parsed.GetValue(_options.DefersVerdict))
@@ -60,10 +61,10 @@ public sealed class CampaignCommand
             : PlayAsync(parsed, plan);
     }
 
-    private async Task<int> PlayAsync(ParseResult parsed, CampaignPlan plan) =>
-        await _options.RunAsync(parsed, plan, parsed.GetValue(_bisect), (directory, interrupt) => new CampaignRun(
+    private Task<int> PlayAsync(ParseResult parsed, CampaignPlan plan) =>
+        _options.RunAsync(parsed, plan, parsed.GetValue(_bisect), (directory, interrupt) => new CampaignRun(
             directory.Identity.Plan, directory.Identity.Shard, directory, world => RunnerOf(world, directory, parsed),
-            parsed.InvocationConfiguration.Error.WriteLine).PlayAsync(interrupt), await CampaignFingerprint.ComputeAsync(plan));
+            parsed.InvocationConfiguration.Error.WriteLine).PlayAsync(interrupt), CampaignFingerprint.IdentifyAsync);
 
     private ICaseRunner RunnerOf(string world, CampaignDirectory directory, ParseResult parsed)
     {

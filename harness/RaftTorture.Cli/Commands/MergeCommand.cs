@@ -1,7 +1,9 @@
 using System.CommandLine;
 using RaftTorture.Cli.Campaigns;
 using RaftTorture.Cli.Help;
+using RaftTorture.Cli.Progress;
 using RaftTorture.Engine.Campaigns;
+using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Commands;
@@ -35,9 +37,10 @@ public static class MergeCommand
                 throw new PlanException($"{directory} holds an unfinished campaign, which would look finished: choose another directory");
             CampaignOutput.DemandRoom(directory, outcome.Plan);
             if (parsed.GetValue(trend) is { } trendFile)
-                TrendPath.Demand(trendFile);
-            var retestFlags = CampaignResultWriter.RetestFlags(parsed, trend);
-            return CampaignResultWriter.Write(outcome, directory, parsed.GetValue(trend), output, error, retestFlags);
+                TrendFile.Open(trendFile);
+            var commands =
+                new CommandContext(RunConclusion.Shown(Path.GetFullPath(directory)), CampaignResultWriter.RetestFlags(parsed, trend));
+            return CampaignResultWriter.Write(outcome, directory, parsed.GetValue(trend), output, error, commands);
         });
         return command;
     }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using RaftTorture.Cli.Help;
+using RaftTorture.Cli.Progress;
 using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Reporting.Campaigns;
@@ -38,7 +39,7 @@ public static class ReportCommand
 
     private static int WritePage(CampaignDirectory campaign, TextWriter output)
     {
-        new OutputFolder(campaign.Path).Write(CampaignPage.FileName, campaign.RenderPage());
+        new OutputFolder(campaign.Path).Write(CampaignPage.FileName, campaign.RenderPage(RunConclusion.Shown(campaign.Path)));
         output.WriteLine(campaign.In(CampaignPage.FileName));
         return ExitCode.Valid;
     }

@@ -1,9 +1,9 @@
 using System.CommandLine;
-using System.Text.Json;
 using RaftTorture.Campaigns;
 using RaftTorture.Cli.Campaigns;
 using RaftTorture.Cli.Help;
 using RaftTorture.Engine.Campaigns;
+using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
@@ -20,7 +20,8 @@ public sealed class RetestCommand
         HelpName = "ID",
         Arity = ArgumentArity.ZeroOrMore,
         Description = "The findings to replay, by id or by a unique prefix. They may be fixed or expected, or come from `rules` or `fuzz`. "
-            + "You can also name a known bug of a shipped system. Default: all open findings of validations, and all saved reproducers.",
+            + "You can also name a known bug of a shipped system, or a reproducer file, whose retest changes no status. "
+            + "Default: all open findings of validations, and all saved reproducers.",
     };
 
     private readonly Option<bool> _saves = new("--save")
@@ -48,57 +49,63 @@ public sealed class RetestCommand
             flags._ids,
             new Example("raft-torture retest my-raft.yaml", "Replays all open findings and saved reproducers."),
             new Example("raft-torture retest my-raft.yaml durable-vote --save", "Saves a reproducer that you can commit, and replays it."),
-            { "Options", flags._saves, flags._budget, common.Jobs, common.Store, common.Trend },
+            { "Options", flags._saves, flags._options.Baseline, flags._budget, common.Jobs, common.Store, common.Trend },
         };
         flags._options.AddFlagsOfRun(command);
         command.SetAction(flags.RunAsync);
         return command;
     }
 
-    /// <summary>Reads the system's findings from the trend, which may spell the path of the same target file differently.</summary>
-    private static List<(KnownFinding Finding, bool IsOpen)> ReadTrend(string trend, CampaignPlan plan)
-    {
-        try
-        {
-            return [.. TrendFile.FindingsOf(trend, plan.Name).Where(each => IsSame(each.Finding.System, plan.Systems[0]))];
-        }
-        catch (JsonException damage)
-        {
-            throw new PlanException($"{trend} is damaged: {damage.Message}");
-        }
-
-        static bool IsSame(string one, string other) => Path.GetFullPath(one) == Path.GetFullPath(other);
-    }
+    /// <summary>Returns the system's findings from the trend, which may spell the path of the same target file differently.</summary>
+    private static List<(Reproducer Finding, bool IsOpen)> FindingsOf(Trend trend, CampaignPlan plan) =>
+    [
+        .. from life in trend.LivesOf(plan.Name).OrderByDescending(life => life.LastSeen)
+           where life.Reproducer is { } test && Path.GetFullPath(test.System) == Path.GetFullPath(plan.Systems[0])
+           select (life.Reproducer!, life.Stage != FindingTrend.Gone),
+    ];
 
     /// <summary>Returns the finding with this id, or else the only one whose id begins with it.</summary>
     /// <param name="shipped">The shipped reproducers. They are a fallback, so that they never make a prefix ambiguous.</param>
     /// <exception cref="PlanException">There is no such finding, or there are several.</exception>
-    internal static KnownFinding Find(string id, List<KnownFinding> own, IEnumerable<KnownFinding> shipped)
+    internal static Reproducer Find(string id, List<Reproducer> own, IEnumerable<Reproducer> shipped)
     {
-        var all = own.Exists(Matches) ? own : [.. own.UnionBy(shipped, finding => finding.Signature)];
+        var all = own.Exists(Matches) ? own : [.. own.UnionBy(shipped, finding => finding.Id)];
         var matches = all.FindAll(Matches);
-        return matches.Find(each => each.Signature == id || matches.Count == 1) ?? throw new PlanException(
+        return matches.Find(each => each.Id == id || matches.Count == 1) ?? throw new PlanException(
             matches is not [] ? $"several findings begin with '{id}': {Choices(matches)}"
             : all is [] ? $"there is no finding '{id}': this store has no finding of the system, and no reproducer is saved"
-            : NearestName.Of(id, all.ConvertAll(each => each.Signature)) is { } near ? $"there is no finding '{id}': did you mean {near}?"
+            : NearestName.Of(id, all.ConvertAll(each => each.Id)) is { } near ? $"there is no finding '{id}': did you mean {near}?"
             : $"there is no finding '{id}': {Choices(all)}");
 
-        bool Matches(KnownFinding each) => id != "" && each.Signature.StartsWith(id, StringComparison.Ordinal);
+        bool Matches(Reproducer each) => id != "" && each.Id.StartsWith(id, StringComparison.Ordinal);
 
-        static string Choices(List<KnownFinding> findings) => $"choose from {string.Join(", ", findings.Select(each => each.Signature))}";
+        static string Choices(List<Reproducer> findings) => $"choose from {string.Join(", ", findings.Select(each => each.Id))}";
     }
 
-    private static void Save(IEnumerable<KnownFinding> findings, string folder, bool areNamed, TextWriter output)
+    private static void Save(IEnumerable<Reproducer> findings, string folder, bool areNamed, TextWriter output)
     {
         foreach (var finding in findings)
         {
             var line = finding.Method == Method.Run && !areNamed
-                ? $"{finding.Signature} is not saved, because it needs slow real-time tests. To save it, give its id."
-                : finding.NeverReproduced ? $"{finding.Signature} is not saved, because none of its replays has failed."
+                ? $"{finding.Id} is not saved, because it needs slow real-time tests. To save it, give its id."
+                : finding.NeverReproduced ? $"{finding.Id} is not saved, because none of its replays has failed."
                 : ReproducerFiles.Save(folder, finding) is { } path ? $"Saved {path}"
-                : $"{finding.Signature} is not saved, because {Path.Combine(folder, ReproducerFiles.NameOf(finding))} exists.";
+                : $"{finding.Id} is not saved, because {Path.Combine(folder, finding.FileName)} exists.";
             output.WriteLine(VisibleText.Of(line));
         }
+    }
+
+    /// <summary>Replays reproducer files. That needs no trend and changes none, so it suits a clone and a bisection.</summary>
+    private Task<int> RetestFilesAsync(ParseResult parsed, PreparedValidation validation, string[] files)
+    {
+        if (files.FirstOrDefault(file => !ReproducerFiles.HasEnding(file)) is { } id)
+            throw new PlanException($"'{id}' is not a reproducer file: give either ids or files");
+        var findings = files.Select(file => ReproducerFiles.ReadFile(file, validation.Plan))
+            .DistinctBy(each => (each.Id, each.Test)).ToList();
+        if (parsed.GetValue(_saves))
+            Save(findings, ReproducerFiles.FolderOf(validation.Plan.Systems[0]), areNamed: true, parsed.InvocationConfiguration.Output);
+        return _options.RunAsync(
+            parsed, validation with { Plan = Retest.Create(validation.Plan, findings, areNamed: true) }, usesTrend: false);
     }
 
     private async Task<int> RunAsync(ParseResult parsed)
@@ -108,7 +115,10 @@ public sealed class RetestCommand
             throw new PlanException($"'{flag}' is not a flag of retest: see raft-torture retest --help");
         var validation = _options.Prepare(parsed, parsed.GetValue(_budget));
         var (plan, trend) = (validation.Plan, _options.Campaign.TrendOf(parsed, validation.Plan.Name));
-        var history = ReadTrend(trend, plan);
+        if (ids.Any(ReproducerFiles.HasEnding))
+            return await RetestFilesAsync(parsed, validation, ids);
+        var stored = TrendFile.Read(trend);
+        var history = FindingsOf(stored, plan);
         if (history is [var (latest, _), ..])
             plan = plan with { Systems = [latest.System] };
         var folder = ReproducerFiles.FolderOf(validation.Plan.Systems[0]);
@@ -118,12 +128,12 @@ public sealed class RetestCommand
         if (history.Where(each => each.IsOpen).Select(each => each.Finding.World).Except(plan.Worlds).FirstOrDefault() is { } world)
             Warn($"Some findings were found with --world {world}. Give that flag to retest them.");
         history.RemoveAll(each => each.Finding.World != plan.Worlds[0]);
-        List<KnownFinding> all = [.. saved.UnionBy(history.Select(each => each.Finding), finding => finding.Signature)];
+        List<Reproducer> all = [.. saved.UnionBy(history.Select(each => each.Finding), finding => finding.Id)];
         var standalone = StandaloneFindings.Read(parsed.GetRequiredValue(_options.Campaign.Store), plan, Warn);
 
         // If an id was fixed and has been found again, the test that found it again is the one to replay.
         var open = saved.Concat(history.Where(each => each.IsOpen).Select(each => each.Finding));
-        var candidates = open.Concat(standalone).UnionBy(all, finding => finding.Signature).ToList();
+        var candidates = open.Concat(standalone).UnionBy(all, finding => finding.Id).ToList();
         var shipped = ReproducerFiles.ReadShipped(plan);
         var named = ids.Select(id => Find(id, candidates, shipped)).Distinct().ToList();
         if (saves)
@@ -133,15 +143,17 @@ public sealed class RetestCommand
         if (chosen.Count > 0)
             return await _options.RunAsync(parsed, validation with { Plan = Retest.Create(plan, chosen, areNamed: ids is not []) });
 
-        var hasValidated = TrendFile.HasCampaignOf(trend, plan);
+        var hasValidated = stored.Nights.Where(night => night.Name == plan.Name)
+            .SelectMany(night => night.Systems.Where(system => !night.IsRetest || system.Valid != 0))
+            .Any(system => system.Name == SystemCount.NameOf(plan.Worlds[0], plan.Systems[0], isControl: false));
         output.WriteLine(VisibleText.Of(hasValidated
             ? $"There is nothing to retest: {validation.Plan.Systems[0]} has no open finding, and there is no reproducer in {folder}."
             : $"There is nothing to retest: {trend} has no validation of {plan.Systems[0]}, and there is no reproducer in {folder}. "
                 + "Run `raft-torture validate` first."));
-        if (string.Join(", ", standalone.Select(finding => finding.Signature)) is not "" and var others)
+        if (string.Join(", ", standalone.Select(finding => finding.Id)) is not "" and var others)
             output.WriteLine(VisibleText.Of($"To retest a finding of `rules` or `fuzz`, give its id: {others}"));
         if (shipped is not [])
-            output.WriteLine($"To reproduce a known bug, give its id: {string.Join(", ", shipped.Select(finding => finding.Signature))}");
+            output.WriteLine($"To reproduce a known bug, give its id: {string.Join(", ", shipped.Select(finding => finding.Id))}");
         return hasValidated ? ExitCode.Valid : ExitCode.Unknown;
 
         void Warn(string line) => Failure.Say(line, parsed.InvocationConfiguration.Error);

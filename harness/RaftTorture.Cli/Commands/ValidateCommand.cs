@@ -4,6 +4,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Campaigns;
 using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Progress;
+using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Methods;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
@@ -13,13 +14,12 @@ namespace RaftTorture.Cli.Commands;
 /// <summary><c>raft-torture validate</c>, which runs all methods within one budget and gives one verdict.</summary>
 public sealed class ValidateCommand
 {
-    internal const string MethodCommand = "validate-case";
+    internal const string MethodCommand = "validate-case", TrendCommand = "check-trend";
 
     private readonly Option<double> _budget = new("--budget")
     {
         HelpName = "MIN",
-        Description = $"The total time limit in minutes. With {Validation.MinutesForPoints} or more, "
-            + $"nodes are also crashed at each fsync (x86-64 only). Default: {Validation.DefaultMinutes}.",
+        Description = $"The total time limit in minutes. Default: {Validation.DefaultMinutes}.",
         DefaultValueFactory = _ => Validation.DefaultMinutes,
     };
 
@@ -27,13 +27,6 @@ public sealed class ValidateCommand
     {
         HelpName = "N",
         Description = "The first seed. Default: continue after the last validation's seeds, and retest its findings.",
-    };
-
-    private readonly Option<string?> _baseline = new("--baseline")
-    {
-        HelpName = "VERSION",
-        Description = "Fail only on regressions: replay each failing test on this older build, and accept the bugs that it has too. "
-            + "VERSION is what may follow @ in SYSTEM: a version, an image tag or a path.",
     };
 
     private readonly Option<bool> _stops = new(Validation.StopFlag) { Description = "Stop at the first finding." };
@@ -53,7 +46,7 @@ public sealed class ValidateCommand
             flags._options.System,
             new Example("raft-torture validate my-raft.yaml", "Tests your own system for ten minutes."),
             new Example("raft-torture validate etcd --budget 240", "Tests etcd for four hours. As root, it also simulates power cuts."),
-            { "Options", flags._budget, flags._baseline, flags._stops, flags._seed, common.Jobs, common.Store },
+            { "Options", flags._budget, flags._options.Baseline, flags._stops, flags._seed, common.Jobs, common.Store },
         };
         flags._options.AddFlagsOfRun(command);
         command.Add("Results and sharding", common.Out, common.Trend, common.Part, common.DefersVerdict);
@@ -75,7 +68,6 @@ public sealed class ValidateCommand
             WorldSelector.Enter(resolved);
             using var interrupt = new Interrupt();
             var problems = new RunProblems(parsed.InvocationConfiguration.Error);
-            method.Program = OwnProgram.Command();
             var run = problems.TestRunOf(resolved.Plan, () => files) with { System = resolved.System, WritesReport = _ => true };
             await method.RunAsync(run, interrupt.Token);
             return problems.ExitCodeOf(Validity.Valid);
@@ -83,10 +75,19 @@ public sealed class ValidateCommand
         return command;
     }
 
+    /// <summary>Creates the hidden command with which the GitHub action finds out whether its cached trend can be read.</summary>
+    internal static Command CreateTrendCheck()
+    {
+        var path = new Argument<string>("file");
+        var command = new Command(TrendCommand, "Refuse a trend file that is damaged.") { path };
+        command.Hidden = true;
+        command.SetAction(parsed => { TrendFile.Read(parsed.GetRequiredValue(path)); });
+        return command;
+    }
+
     private Task<int> RunAsync(ParseResult parsed)
     {
-        var validation = _options.Prepare(
-            parsed, parsed.GetValue(_budget), parsed.GetValue(_baseline), parsed.GetValue(_stops) ? [Validation.StopFlag] : []);
+        var validation = _options.Prepare(parsed, parsed.GetValue(_budget), parsed.GetValue(_stops) ? [Validation.StopFlag] : []);
         var plan = parsed.GetValue(_seed) is { } seed ? validation.Plan with { FirstSeed = seed } : validation.Plan;
         return _options.RunAsync(parsed, validation with { Plan = plan });
     }

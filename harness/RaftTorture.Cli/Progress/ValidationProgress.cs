@@ -1,4 +1,5 @@
 using RaftTorture.Campaigns;
+using RaftTorture.Lockstep;
 
 namespace RaftTorture.Cli.Progress;
 
@@ -34,8 +35,9 @@ internal sealed class ValidationProgress(
 
     private static string NameOf(CampaignCase each) => each switch
     {
-        { Replays.Count: > 0 and var count } => $"retesting {English.Count(count, "known finding")}",
-        { Known: { } known } => $"retesting {Shorten(known.Signature)}",
+        { IsComparison: true } => $"comparing with the baseline: {Shorten(each.Known!.Id)}",
+        { Replays.Count: > 0 and var count, IsSweep: true } => $"retesting {English.Count(count, "known finding")}",
+        { Known: { } known } => $"retesting {Shorten(known.Id)}",
         { Method: Method.Run } => $"real-time test (seed {each.Seed})",
         _ => each.Operation ?? each.Method!.Value.Word(),
     };

@@ -5,6 +5,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using RaftTorture.Campaigns;
+using RaftTorture.Cli.Progress;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Stores;
@@ -94,7 +96,9 @@ public sealed class StoreServer : IAsyncDisposable
         try
         {
             var campaign = CampaignDirectory.Exists(folder) ? CampaignDirectory.Open(folder) : null;
-            return campaign is null || (campaign.IsFinished && _files.Find(path) is not null) ? null : campaign.RenderPage();
+            return campaign is null || (campaign.IsFinished && _files.Find(path) is not null)
+                ? null
+                : campaign.RenderPage(RunConclusion.Shown(campaign.Path));
         }
         catch (Exception damage) when (damage is JsonException or PlanException or IOException or UnauthorizedAccessException)
         {
@@ -102,14 +106,14 @@ public sealed class StoreServer : IAsyncDisposable
         }
     }
 
-    private string FindingsOf(StoreEntry campaign) => Path.Combine(_store, campaign.Path, FindingLife.FileName);
+    private string FindingsOf(StoreEntry campaign) => Path.Combine(_store, campaign.Path, FindingLives.FileName);
 
     /// <summary>Reads a campaign's findings. A damaged file yields none, so that the rest of the store is still shown.</summary>
     private static IReadOnlyList<FindingLife> LivesOf(string file)
     {
         try
         {
-            return FindingLife.Parse(File.ReadAllText(file));
+            return FindingLives.Parse(File.ReadAllText(file));
         }
         catch (Exception damage) when (damage is JsonException or IOException or UnauthorizedAccessException)
         {

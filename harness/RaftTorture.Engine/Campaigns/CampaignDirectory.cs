@@ -1,7 +1,9 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
+using System.Text.Json.Nodes;
 using RaftTorture.Campaigns;
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Artifacts;
+using RaftTorture.Engine.Methods;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
@@ -20,7 +22,14 @@ public sealed class CampaignDirectory
     private const string LockFile = "lock";
     private const string TimeFormat = "yyyyMMdd'T'HHmmss.fff'Z'";
 
-    private CampaignDirectory(string path, CampaignIdentity identity) => (Path, Identity) = (path, identity);
+    private static readonly string[] OwnNames =
+        [IdentityFile, LockFile, CasesFile, RerunsFile, StoriesFile, "calibration.json", .. CampaignFiles.Names];
+
+    /// <summary>The content of its identity file if an earlier version wrote that; otherwise null.</summary>
+    private readonly JsonObject? _older;
+
+    private CampaignDirectory(string path, CampaignIdentity identity, JsonObject? older = null) =>
+        (Path, Identity, _older) = (path, identity, older);
 
     /// <summary>The full path.</summary>
     public string Path { get; }
@@ -35,6 +44,9 @@ public sealed class CampaignDirectory
 
     /// <summary>The trend file of the campaigns beside this one.</summary>
     public string DefaultTrend => System.IO.Path.GetFullPath(In($"../{TrendFile.DefaultName}"));
+
+    /// <summary>Names the disk once it has filled up under the campaign; otherwise null.</summary>
+    internal string? Trouble { get; set; }
 
     public string In(string file) => System.IO.Path.Combine(Path, file);
 
@@ -52,7 +64,8 @@ public sealed class CampaignDirectory
             .Where(path => System.IO.Path.GetFileName(path) != Latest && !identity.Plan.IsRetest)
             .OrderDescending(StringComparer.Ordinal)
             .Select(TryLoad)
-            .FirstOrDefault(each => each is not null && (each.Identity with { Fingerprint = null }).DifferenceFrom(identity) is null);
+            .FirstOrDefault(
+                each => each is not null && each.Identity.DifferenceInPlan(identity) is null && each.Identity.Shard == identity.Shard);
         var change = begun is { IsFinished: false } ? begun.Identity.DifferenceFrom(identity) : null;
         if (change is not null)
             notice?.Invoke($"{begun!.Path} is not resumed: {change}");
@@ -70,7 +83,7 @@ public sealed class CampaignDirectory
         var folder = new OutputFolder(path);
         folder.DemandFolders(["runs"]);
         CampaignOutput.DemandRoom(path, identity.Plan);
-        if (TryLoad(path) is { } begun)
+        if (TryLoad(path) is { } begun && !begun.MakeRoomFor(identity))
         {
             if (begun.Identity.DifferenceFrom(identity) is { } difference)
                 throw new PlanException($"{path} holds another campaign ({difference}): choose another directory");
@@ -82,7 +95,7 @@ public sealed class CampaignDirectory
                 : begun;
         }
 
-        folder.DemandAbsent([IdentityFile, LockFile, CasesFile, RerunsFile, StoriesFile, "calibration.json", .. CampaignFiles.Names]);
+        folder.DemandAbsent(OwnNames);
         Directory.CreateDirectory(path);
         var directory = new CampaignDirectory(System.IO.Path.GetFullPath(path), identity);
         AtomicFile.Write(directory.In(IdentityFile), identity.Json);
@@ -97,26 +110,60 @@ public sealed class CampaignDirectory
     public static bool Exists(string path) => File.Exists(System.IO.Path.Combine(path, IdentityFile));
 
     /// <summary>Its page as the journal is now, with the trend beside it if that has this campaign.</summary>
-    /// <exception cref="JsonException">The journal or the trend is damaged.</exception>
-    public string RenderPage()
+    /// <param name="shown">Its path, as the user can type it.</param>
+    /// <exception cref="JsonException">The journal is damaged.</exception>
+    /// <exception cref="PlanException">The trend is damaged.</exception>
+    public string RenderPage(string shown)
     {
-        var outcome = CampaignSummary.Of(Identity.Plan, Identity.Shard, Journal()) with { IsComplete = IsFinished };
-        var trend = TrendFile.Read(DefaultTrend, TrendPoint.Of(outcome, now: default));
-        return CampaignPage.Render(outcome, trend, test => CampaignOutput.TryLoad(In(test)));
+        var outcome = Summarize(IsFinished);
+        var trend = CampaignOutput.UpTo(outcome, TrendFile.Read(DefaultTrend), Path);
+        return CampaignPage.Render(outcome, trend, test => CampaignOutput.TryLoad(In(test)), shown);
     }
 
-    /// <summary>Reads all results so far, including those of a search that is running or was killed.</summary>
+    public CampaignSummary Summarize(bool isComplete, Action<string>? notice = null) =>
+        CampaignSummary.Of(Identity.Plan, Identity.Shard, Journal(notice)) with
+        {
+            IsComplete = isComplete,
+            Began = [Began],
+            Trouble = Trouble,
+        };
+
+    /// <summary>Whether its journal has fewer results than it had when the campaign was finished.</summary>
+    public bool HasLostResults() => IsFinished
+        && JsonNode.Parse(File.ReadAllText(In(CampaignFiles.Results)))?["systems"]?.AsArray().Sum(system => (int?)system?["played"])
+        > Summarize(isComplete: true).Systems.Sum(system => system.Played);
+
+    /// <summary>Reads all results so far, including those of the cases that are running or were killed.</summary>
     /// <param name="notice">Receives a message if the last line is incomplete because the process was killed.</param>
     public CampaignResults Journal(Action<string>? notice = null)
     {
         var recorded = RecordedCases(notice);
         return new(
-            [.. recorded, .. UnrecordedSweeps.Read(this, recorded)],
+            [.. recorded, .. IsFinished ? [] : CutOff(recorded)],
             JsonLines.Read<CaseResult>(In(RerunsFile), notice),
             JsonLines.Read<ShrunkFailure>(In(StoriesFile), notice));
     }
 
-    internal IReadOnlyList<CaseResult> RecordedCases(Action<string>? notice = null) => JsonLines.Read<CaseResult>(In(CasesFile), notice);
+    internal IReadOnlyList<CaseResult> RecordedCases(Action<string>? notice = null) => _older is null || Identity.Plan.Methods is null
+        ? JsonLines.Read<CaseResult>(In(CasesFile), notice)
+        : OlderCampaigns.Journal(_older, Identity, JsonLines.Read<JsonObject>(In(CasesFile), notice));
+
+    /// <summary>Returns what each case that has only begun has reported so far, as the line of an interrupted case.</summary>
+    internal IEnumerable<CaseResult> CutOff(IReadOnlyList<CaseResult> recorded) =>
+        from same in recorded.GroupBy(line => line.Case)
+        where same.All(line => line.HasOnlyBegun)
+        let each = same.First().Ran!
+        let folder = In($"runs/{RealCases.NameOf(each)}")
+        let files = Directory.Exists(folder) ? Directory.GetDirectories(folder).Where(MethodRun.HasReport).Max() : null
+        let result = files is null
+            ? new(each.Number, Validity.Unknown)
+            : WithOwnPaths(MethodRun.ReadReport(RunDirectory.Open(files))!.Result, files)
+        select result with { Ran = each, IsInterrupted = true, SpentSeconds = each.StartSeconds!.Value + result.Seconds };
+
+    /// <summary>Makes the paths of a result relative to this directory.</summary>
+    /// <param name="files">The directory of its case.</param>
+    internal CaseResult WithOwnPaths(CaseResult result, string files) =>
+        result.WithPaths(path => System.IO.Path.GetRelativePath(Path, System.IO.Path.Combine(files, path)));
 
     /// <summary>Locks the campaign for this process. The lock ends when it is disposed, or when the process exits in any way.</summary>
     /// <exception cref="IOException">Another process runs this campaign.</exception>
@@ -130,6 +177,24 @@ public sealed class CampaignDirectory
         {
             throw new IOException($"{Path} is in use by another process: wait until it ends, or choose another directory with --out", taken);
         }
+    }
+
+    /// <summary>
+    /// Lets an unfinished campaign with the same plan start again, if it has no result, or is a validation of an earlier version. Its files
+    /// move to a folder of their own.
+    /// </summary>
+    /// <returns>False if it stays as it is.</returns>
+    private bool MakeRoomFor(CampaignIdentity next)
+    {
+        var isEmpty = !File.Exists(In(CasesFile)) || new FileInfo(In(CasesFile)).Length == 0;
+        var isOver = Identity.DifferenceFrom(next) is not null && (isEmpty || Identity is { IsOlder: true, Plan.Methods: not null });
+        if (IsFinished || !isOver || Identity.DifferenceInPlan(next) is not null || Identity.Shard != next.Shard)
+            return false;
+        Claim().Dispose();
+        var aside = Directory.CreateDirectory(In($"begun-{Began.UtcDateTime.ToString(TimeFormat)}")).FullName;
+        foreach (var name in OwnNames.Append("runs").Where(name => System.IO.Path.Exists(In(name))))
+            Directory.Move(In(name), System.IO.Path.Combine(aside, name));
+        return true;
     }
 
     /// <summary>Keeps shards that start in the same millisecond in separate directories.</summary>
@@ -151,37 +216,11 @@ public sealed class CampaignDirectory
     private static CampaignDirectory? Load(string path)
     {
         var file = System.IO.Path.Combine(path, IdentityFile);
-        return File.Exists(file) && JsonSerializer.Deserialize<CampaignIdentity>(File.ReadAllText(file), RunJson.Document) is { } identity
-            ? new CampaignDirectory(System.IO.Path.GetFullPath(path), identity)
-            : null;
+        if (!File.Exists(file) || JsonNode.Parse(File.ReadAllText(file)) is not JsonObject stored)
+            return null;
+        var older = stored.ContainsKey("version") ? null : stored;
+        var identity = older is null ? stored.Deserialize<CampaignIdentity>(RunJson.Document)! : OlderCampaigns.Identity(older);
+        return identity.Version <= CampaignIdentity.CurrentVersion ? new(System.IO.Path.GetFullPath(path), identity, older)
+            : throw new PlanException($"{path} was written by a later version of raft-torture: use that version");
     }
-}
-
-/// <summary>The content of <c>campaign.json</c>. Results belong together only if it is equal.</summary>
-/// <param name="Plan">The campaign's plan.</param>
-/// <param name="Program">Identifies the build: another build may simulate a seed differently.</param>
-/// <param name="Shard">The shard that this directory holds.</param>
-public sealed record CampaignIdentity(CampaignPlan Plan, string Program, Shard Shard)
-{
-    /// <summary>A hash of the programs, images and target files of the systems; null if it is not known.</summary>
-    /// <remarks>The hash of a second version is appended. A validation that an earlier release began lacks it, and still resumes.</remarks>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Fingerprint { get; init; }
-
-    /// <summary>When the campaign began; null if it is not known. It does not count as a difference.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public DateTimeOffset? Began { get; init; }
-
-    internal string Json => JsonSerializer.Serialize(this, RunJson.Document);
-
-    /// <summary>Describes the difference; null if there is none. Lists of a plan are compared by content.</summary>
-    /// <param name="other">What its plan does not name is taken from this one, so that a campaign resumes as it began.</param>
-    public string? DifferenceFrom(CampaignIdentity other) =>
-        (this with { Program = "", Shard = other.Shard, Fingerprint = other.Fingerprint, Began = other.Began }).Json
-        != (other with { Program = "", Plan = other.Plan with { Defaults = Plan } }).Json ? "the plan differs"
-        : Shard != other.Shard ? $"it is shard {Shard}"
-        : Fingerprint is not null && other.Fingerprint?.StartsWith(Fingerprint, StringComparison.Ordinal) is not true
-            ? "the program or the target file has changed since it began"
-        : Program != other.Program && Plan.Worlds.Contains(CampaignPlan.SimulatedWorld) ? "another build started it"
-        : null;
 }

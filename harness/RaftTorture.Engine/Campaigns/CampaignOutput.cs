@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using System.Text.Json;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Histories;
@@ -22,47 +20,58 @@ public static class CampaignOutput
         var folder = new OutputFolder(directory);
         folder.DemandOurs(CampaignFiles.Names);
         folder.DemandFolders(
-            plan.Methods is null ? [CampaignFiles.Stories] : [CampaignFiles.Stories, FindingMarkdown.Folder, ReproducerFiles.InValidation]);
+            plan.Methods is null ? [CampaignFiles.Stories] : [CampaignFiles.Stories, FindingMarkdown.Folder, CampaignFiles.Reproducers]);
     }
 
     /// <param name="directory">It is created if necessary.</param>
-    /// <param name="trend">A file with a line for each campaign; null for none.</param>
+    /// <param name="trend">The trend file; null for none.</param>
     /// <param name="warn">Receives problems with the files, which do not affect the verdict.</param>
-    /// <param name="retestFlags">The flags with which <c>retest</c> finds that file.</param>
-    /// <returns>The campaigns of the trend up to this one, and the text of <c>summary.md</c> if there is one.</returns>
-    public static (IReadOnlyList<TrendPoint> Trend, string? Summary) Save(
-        CampaignSummary outcome, string directory, string? trend, Action<string> warn, IReadOnlyList<string>? retestFlags = null)
+    /// <param name="commands">What the printed commands need; null in a unit test.</param>
+    /// <returns>The trend as it was after this campaign, and the text of <c>summary.md</c> if there is one.</returns>
+    public static (Trend Trend, string? Summary) Save(
+        CampaignSummary outcome, string directory, string? trend, Action<string> warn, CommandContext? commands = null)
     {
-        // The path is hashed, because a trend file may be published.
-        var id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Path.GetFullPath(directory))))[..16];
-        var point = TrendPoint.Of(outcome, DateTimeOffset.UtcNow) with
-        {
-            Interrupted = outcome is { IsComplete: true, MissingShards: [] } ? null : id,
-        };
-        var hasTested = outcome is ValidationSummary validation
-            ? validation.Findings.Count > 0 || (validation.Coverage.FailedCheck is null && point.Systems.Count > 0)
-            : outcome.IsComplete;
-        var campaigns = trend is not null && hasTested ? TrendFile.Add(trend, point, warn, replaces: id) : [];
+        var validation = outcome as ValidationSummary;
+        var hasTested = validation is null ? outcome.IsComplete
+            : outcome.Findings is not [] || (validation.Coverage.FailedCheck is null && outcome.Cases is not []);
+        var history = trend is not null && hasTested ? UpTo(outcome, TrendFile.Add(trend, outcome, warn), directory) : new();
         if (trend is not null && !hasTested && outcome.IsComplete)
             Try(() => TrendFile.UpdateBadge(trend, outcome.Validity), warn);
-        var files = CampaignFiles.Of(outcome, campaigns, test => TryLoad(Path.Combine(directory, test)), retestFlags).ToList();
+        var files = CampaignFiles.Of(outcome, history, test => TryLoad(Path.Combine(directory, test)), commands).ToList();
         var folder = new OutputFolder(directory);
         Try(() => Directory.CreateDirectory(Path.Combine(directory, CampaignFiles.Stories)), warn);
-        foreach (var finding in outcome is ValidationSummary ? point.Replays : [])
-        {
-            var name = $"{ReproducerFiles.InValidation}/{ReproducerFiles.NameOf(finding)}";
-            Try(() => folder.Write(name, ReproducerYaml.Write(finding)), warn);
-        }
-
-        if (outcome is ValidationSummary)
-        {
-            var findings = outcome.Findings.Select(each => (each.Example with { Id = each.Id }, FindingText.PortableCommandOf(each)));
-            FindingFiles.Save(directory, outcome.Plan.Systems[0], findings, warn);
-        }
-
+        if (validation is not null)
+            SaveFindings(new(validation, history, commands), directory, warn);
         foreach (var (name, text) in files)
             Try(() => folder.Write(name, text), warn);
-        return (campaigns, files.Find(file => file.Name == RunExports.Summary).Text);
+        return (history, files.Find(file => file.Name == RunExports.Summary).Text);
+    }
+
+    /// <summary>Returns the trend as it was after a campaign; an empty one if it does not have that campaign.</summary>
+    /// <param name="directory">
+    /// That of the campaign. It has the findings of that time, which later campaigns have changed in the trend.
+    /// </param>
+    internal static Trend UpTo(CampaignSummary outcome, Trend trend, string directory)
+    {
+        var count = 1 + trend.Nights.FindLastIndex(TrendPoint.Of(outcome, now: default).IsOfSameCampaignAs);
+        var stored = Path.Combine(directory, FindingLives.FileName);
+        var lives = count == 0 ? []
+            : trend.Nights.Skip(count).All(later => later.Name != outcome.Plan.Name) ? trend.LivesOf(outcome.Plan.Name)
+            : File.Exists(stored) ? FindingLives.Parse(File.ReadAllText(stored))
+            : [];
+        return new() { Nights = trend.Nights.GetRange(0, count), Findings = lives };
+    }
+
+    /// <summary>Writes the reproducer and the Markdown of each finding. The commands in the report need these files.</summary>
+    internal static void SaveFindings(ValidationNews news, string directory, Action<string> warn)
+    {
+        var tests = news.Outcome.Findings.ToDictionary(finding => finding.Id, news.Outcome.ReproducerOf);
+        foreach (var test in tests.Values)
+            Try(() => new OutputFolder(directory).Write(CampaignFiles.PathOf(test), ReproducerYaml.Write(test)), warn);
+        var findings =
+            from each in news.Outcome.Findings
+            select (each.Example with { Id = each.Id }, news.StandaloneCommandOf(each, ReproducerYaml.Write(tests[each.Id])));
+        FindingFiles.Save(directory, news.Outcome.Plan.Systems[0], findings, warn);
     }
 
     /// <summary>Writes a file that the verdict does not depend on, so a failure is only a warning.</summary>

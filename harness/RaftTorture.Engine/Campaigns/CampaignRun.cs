@@ -34,37 +34,41 @@ public sealed class CampaignRun(
     /// <summary>Null unless the campaign is a <see cref="Validation"/> that has begun.</summary>
     public ValidationSchedule? Schedule { get; private set; }
 
+    /// <summary>How much of the budget the preparations have used.</summary>
+    public TimeSpan Spent { get; init; }
+
     /// <summary>For tests; null for the real time since the start.</summary>
     internal Func<TimeSpan>? Clock { get; init; }
 
     private TimeSpan Budget => TimeSpan.FromMinutes(plan.BudgetMinutes);
 
-    private TimeSpan Elapsed => Clock?.Invoke() ?? _watch.Elapsed;
+    private TimeSpan Elapsed => Clock?.Invoke() ?? (Spent + _watch.Elapsed);
 
     /// <param name="interrupt">Ends the campaign early. It can be resumed.</param>
     /// <returns>True if the campaign is complete: every case ran and every failure was examined, or the time was up.</returns>
     public async Task<bool> PlayAsync(CancellationToken interrupt)
     {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
         Schedule = plan.Methods is null ? null : new ValidationSchedule(plan, shard, directory.Journal().Results, () => Elapsed)
         {
             ExtraSlots = RunnerOf(plan.Worlds[0]).Jobs.ExtraSlots,
         };
         using (var journal = JsonLines.Continue<CaseResult>(directory.In(CampaignDirectory.CasesFile)))
         {
-            foreach (var line in UnrecordedSweeps.Read(directory, directory.RecordedCases()))
+            foreach (var line in directory.CutOff(directory.RecordedCases()))
                 journal.Append(line);
             foreach (var (index, world) in plan.Worlds.Index())
                 await RunCasesAsync(
-                    (ICaseSchedule?)Schedule ?? ScheduleOf(world, plan.Worlds.Length - index), RunnerOf(world), journal, interrupt);
+                    (ICaseSchedule?)Schedule ?? ScheduleOf(world, plan.Worlds.Length - index), RunnerOf(world), journal, stop);
         }
 
-        if (!plan.IsRetest && Schedule is not { SoFar.Verdict.HasStopped: true })
+        if (!plan.IsRetest && Schedule is not { SoFar.HasStopped: true } && directory.Trouble is null)
         {
             await new FailureTriage(plan, shard, directory, RunnerOf, report)
                 .ExamineAsync(() => Budget - (Schedule?.Elapsed ?? Elapsed), interrupt);
         }
 
-        return !interrupt.IsCancellationRequested;
+        return !stop.IsCancellationRequested;
     }
 
     /// <summary>One for each world, so that shrinking knows what the runs have shown about the machine.</summary>
@@ -80,13 +84,16 @@ public sealed class CampaignRun(
         return new WorldSchedule(plan, world, [.. cases], () => until - Elapsed, report);
     }
 
-    private Task RunCasesAsync(ICaseSchedule schedule, ICaseRunner runner, JsonLineWriter<CaseResult> journal, CancellationToken interrupt)
+    private Task RunCasesAsync(ICaseSchedule schedule, ICaseRunner runner, JsonLineWriter<CaseResult> journal, CancellationTokenSource stop)
     {
+        var (interrupt, isWritable) = (stop.Token, true);
         return runner.Jobs.RunAsync(Next, RunAsync, Record, each => SystemName.Parse(each.System).Name);
 
         CampaignCase? Next()
         {
             var next = interrupt.IsCancellationRequested ? null : schedule.TakeNext(_running, runner.Jobs.Limit);
+            if (next is { Method: not null })
+                Append(new(next.Number, Validity.Unknown) { Ran = next.WithoutHints(), HasOnlyBegun = true });
             _running = next is null ? _running : _running.Add(next);
             PassOnOrders();
             return next;
@@ -94,8 +101,6 @@ public sealed class CampaignRun(
 
         async Task<(CaseResult?, Overload)> RunAsync(CampaignCase each)
         {
-            if (schedule.MustEnd(each))
-                return (null, Overload.None); // It has waited to run again alone.
             using var end = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
             var playing = runner.PlayAsync(each, end.Token);
             while (!playing.IsCompleted && await Task.WhenAny(playing, Task.Delay(PollInterval, CancellationToken.None)) != playing)
@@ -110,9 +115,38 @@ public sealed class CampaignRun(
         void Record(CampaignCase each, CaseResult? result)
         {
             _running = _running.Remove(each);
-            if (result is not null && schedule.Add(each, result) is { } line)
-                journal.Append(line);
+            if (result is { Validity: not Validity.Valid } && (result.Trouble ?? FullDisk.Find(directory.Path)) is { } full)
+            {
+                Stop(full);
+                result = result.Validity == Validity.Invalid || each.Method is not null
+                    ? result with { IsInterrupted = each.Method is not null, IsHarnessFailure = false }
+                    : null;
+            }
+
+            if (result is not null)
+                Append(schedule.Add(each, result));
             PassOnOrders();
+        }
+
+        // A write that fails may leave half a line, which only the end of a journal may have.
+        void Append(CaseResult line)
+        {
+            try
+            {
+                if (isWritable)
+                    journal.Append(line);
+            }
+            catch (IOException failure) when (FullDisk.IsCause(failure))
+            {
+                isWritable = false;
+                Stop(FullDisk.Describe(directory.Path));
+            }
+        }
+
+        void Stop(string trouble)
+        {
+            directory.Trouble ??= trouble;
+            stop.Cancel();
         }
 
         void PassOnOrders()

@@ -23,11 +23,11 @@ internal sealed class CaseFiles(Action<string> warn)
     /// <returns>The result, without its directory if that is gone.</returns>
     public CaseResult Prune(CampaignCase each, CaseResult result, string path)
     {
-        var hasFailed = result.Validity == Validity.Invalid || result.Details is { Occurrences.Count: > 0 };
+        var hasFailed = !each.IsOnBaseline && (result.Validity == Validity.Invalid || result.Occurrences.Any());
         var isExample = each is not { Method: Method.Run, Known: null } || Count(result) <= Examples;
         if (!hasFailed || !isExample)
             NodeData.Delete(path, warn);
-        if (isExample || hasFailed || result.IsHarnessFailure || new Ledger(result.Details?.Ledger ?? []).Inconclusive.Any())
+        if (isExample || hasFailed || result.IsHarnessFailure || result.IsInconclusive)
             return result;
         try
         {

@@ -5,6 +5,7 @@ using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Shrinking;
 using RaftTorture.Engine.Verdicts;
+using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
@@ -35,7 +36,7 @@ public sealed class RealCases(
     public JobPool Jobs => jobs;
 
     /// <summary>Those of the flags of <c>run</c> that say what the nodes are, with their values.</summary>
-    private static IEnumerable<string> SystemFlags(IEnumerable<string> runFlags)
+    public static IEnumerable<string> SystemFlags(IEnumerable<string> runFlags)
     {
         var isValue = false;
         foreach (var word in runFlags)
@@ -102,7 +103,7 @@ public sealed class RealCases(
     [
         "run", .. each.Flags(),
         .. flagsOf(each.System),
-        .. each.NodesIn(plan) is { } nodes && SystemCatalog.ComposeNodesOf(new Plan { Seed = 0, System = each.System }) is null
+        .. each.Nodes is { } nodes && SystemCatalog.ComposeNodesOf(new Plan { Seed = 0, System = each.System }) is null
             ? ["--node-count", $"{nodes}"]
             : Array.Empty<string>(),
         .. plan.RunFlags,

@@ -23,72 +23,77 @@ internal static partial class ReproducerYaml
     /// <summary>A file has exactly one of these fields.</summary>
     private static readonly string[] Tests = ["episodes", "rule", "plan", "run", "target-check"];
 
-    public static string Write(KnownFinding finding)
+    public static string Write(Reproducer finding)
     {
-        var replay = finding.Method is Method.Rules or Method.Fuzz ? finding.ToReplay() : null;
-        var trigger = finding.Trigger is { IsTested: true } tested && Triggers.ParseId(finding.Signature) is null ? tested : null;
+        var trigger = finding.Trigger is { IsTested: true } tested && Triggers.ParseId(finding.Id) is null ? tested : null;
         var classes = trigger?.Classes.Names().Select(name => (YamlNode)name);
-        var needs = finding.Needs ?? (replay is { Rule.RestartsNodes: true } && finding.Trigger is { IsTested: false }
-            ? replay.NeedsPowerCut ? [RunConditions.Power] : []
+        var needs = finding.Needs ?? (finding is { Rule.RestartsNodes: true, Trigger.IsTested: false }
+            ? finding.NeedsPowerCut ? [RunConditions.Power] : []
             : null);
         (string Name, YamlNode? Value)[] fields =
         [
-            ("id", Text(finding.Signature)),
+            ("id", Text(finding.Id)),
             ("title", finding.Title is { } title ? Quoted(title) : null),
             ("trigger", classes is null ? null : new YamlSequenceNode(classes) { Style = SequenceStyle.Flow }),
             ("needs", needs is null ? null : new YamlSequenceNode(needs.Select(name => (YamlNode)name)) { Style = SequenceStyle.Flow }),
-            ("episodes", replay is { Episodes.IsEmpty: false } ? new YamlSequenceNode(replay.Episodes.Select(each => Quoted($"{each}")))
-                : null),
-            ("steps", finding.Steps is { } steps ? new YamlSequenceNode(steps.Select(Quoted)) : null),
-            ("snapshot-threshold", Text(replay?.SnapshotThreshold)),
-            ("rule", Text(replay?.Rule?.Name)),
-            ("trial", Text(replay?.Trial)),
-            ("after-rules", replay is { AfterRules: not [] } ? new YamlSequenceNode(replay.AfterRules.Select(Quoted)) : null),
-            ("write-back", replay is { WritesBack: true } ? Text("true") : null),
-            ("plan", finding.Plan is { } plan ? YamlFile.RootOf(plan, finding.Signature) : null),
+            ("episodes", List(finding.Episodes)),
+            ("steps", List(finding.Steps)),
+            ("snapshot-threshold", Text(finding.SnapshotThreshold)),
+            ("rule", Text(finding.RuleName)),
+            ("trial", Text(finding.Trial)),
+            ("after-rules", List(finding.AfterRules)),
+            ("write-back", finding.WritesBack ? Text("true") : null),
+            ("plan", finding.Plan is { } plan ? YamlFile.RootOf(plan, finding.Id) : null),
             ("run", finding is { Method: Method.Run, Plan: null } ? Mapping(
                 ("workload", Text(finding.Workload)), ("nemesis", Text(finding.Nemesis)), ("node-count", Text(finding.Nodes)),
                 ("time-limit-seconds", Text(finding.TimeLimitSeconds))) : null),
             ("target-check", finding.Method == Method.Check ? Text("true") : null),
             ("seed", finding.Plan is null && finding.Method != Method.Check ? Text(finding.Seed) : null),
             ("reproduced", finding.Rate is { Runs: > 0 } rate ? Text(rate) : null),
+            ("failed-on", finding.FailedOn is { } build ? Quoted(build) : null),
         ];
         return Header + YamlFile.TextOf(Mapping(fields));
+
+        static YamlSequenceNode? List(IReadOnlyList<string> texts) => texts is [] ? null : new(texts.Select(Quoted));
 
         static YamlScalarNode Quoted(string text) => new(text) { Style = ScalarStyle.DoubleQuoted };
     }
 
     /// <param name="plan">Has the system and the world for which it is read.</param>
     /// <exception cref="PlanException">The text is malformed. The message has the file and the line.</exception>
-    public static KnownFinding Parse(string yaml, string file, CampaignPlan plan)
+    public static Reproducer Parse(string yaml, string file, CampaignPlan plan)
     {
         var fields = new YamlFieldReader(file, "a reproducer", YamlFile.RootOf(yaml, file))
             .Only([
                 "id", "title", "trigger", "needs", .. Tests, "steps", "snapshot-threshold", "trial", "after-rules", "write-back", "seed",
-                "reproduced",
+                "reproduced", "failed-on",
             ]);
         var id = fields.Demand("id");
         if (!Id().IsMatch(id))
             throw fields.Refusal("id", "must contain only lowercase letters, digits and dashes");
         if (Tests.Where(fields.Has).ToList() is not [var test])
             throw fields.Refusal($"a reproducer needs exactly one of {string.Join(", ", Tests)}");
-        var finding = new KnownFinding(plan.Worlds[0], plan.Systems[0], id, SeedOf(fields))
+        var finding = new Reproducer(id, SeedOf(fields))
         {
+            World = plan.Worlds[0],
+            System = plan.Systems[0],
+            WritesBack = fields.Boolean("write-back") is true,
             Title = fields.Text("title"),
             Trigger = TriggerOf(fields, id),
             Needs = NeedsOf(fields),
             Rate = RateOf(fields),
+            FailedOn = fields.Text("failed-on"),
             IsSaved = true,
         };
         finding = test switch
         {
-            "episodes" => WithSteps(finding with { Method = Method.Fuzz, Flags = EpisodeFlags(fields, file) }, fields),
-            "rule" => finding with { Method = Method.Rules, Flags = RuleFlags(fields) },
+            "episodes" => WithSteps(WithEpisodes(finding, fields, file), fields),
+            "rule" => WithRule(finding, fields),
             "plan" => finding with { Method = Method.Run, Plan = PlanOf(fields) },
             "run" => WithRun(finding, fields.Fields("run")!),
             _ => fields.Boolean(test) is true ? finding with { Method = Method.Check } : throw fields.Refusal(test, "must be true"),
         };
-        return finding with { PassesLeft = finding.PassesToClear };
+        return finding with { WantedPasses = finding.PassesToClear };
     }
 
     private static YamlScalarNode? Text(object? value) => value is null ? null : new(Convert.ToString(value, CultureInfo.InvariantCulture));
@@ -126,7 +131,7 @@ internal static partial class ReproducerYaml
             : throw fields.Refusal("reproduced", "must give the failure rate, such as 2 of 3");
     }
 
-    private static string[] EpisodeFlags(YamlFieldReader fields, string file)
+    private static Reproducer WithEpisodes(Reproducer finding, YamlFieldReader fields, string file)
     {
         var items = fields.List("episodes");
         if (items.Length is 0 or > MaxEpisodes)
@@ -137,27 +142,24 @@ internal static partial class ReproducerYaml
             : index > 0 && Episode.Parse(text).Activity.IsFirstStart
             ? throw YamlFieldReader.Refusal(file, item, $"'{text}' must come first")
             : text);
-        return WithWriteBack(KnownFinding.FlagsOf(episodes, fields.Number("snapshot-threshold")), fields);
+        return finding with { Method = Method.Fuzz, Episodes = [.. episodes], SnapshotThreshold = fields.Number("snapshot-threshold") };
     }
 
-    private static KnownFinding WithSteps(KnownFinding finding, YamlFieldReader fields)
+    private static Reproducer WithSteps(Reproducer finding, YamlFieldReader fields)
     {
-        var faults = StepSearch.NumberedFaults(finding.ToReplay().Episodes).Count();
+        var faults = StepSearch.NumberedFaults(finding.ParseEpisodes()).Count();
         return !fields.Has("steps") ? finding
             : fields.Texts("steps") is var steps && steps.Length == faults ? finding with { Steps = steps }
             : throw fields.Refusal("steps", $"needs an entry for each fault at a numbered step ({faults}): correct it, or leave it out");
     }
 
-    private static string[] RuleFlags(YamlFieldReader fields)
+    private static Reproducer WithRule(Reproducer finding, YamlFieldReader fields)
     {
         var (rule, after) = (Rule.Find(fields.Choice("rule", [.. Rule.All.Select(each => each.Name)]))!, fields.Texts("after-rules"));
         if (after.Select(test => RuleTest.WhyNotBefore(test, rule)).FirstOrDefault(why => why is not null) is { } problem)
             throw fields.Refusal("after-rules", $"is invalid: {problem}");
-        return WithWriteBack(KnownFinding.FlagsOf(rule, fields.Number("trial"), after), fields);
+        return finding with { Method = Method.Rules, RuleName = rule.Name, Trial = fields.Number("trial"), AfterRules = after };
     }
-
-    private static string[] WithWriteBack(string[] flags, YamlFieldReader fields) =>
-        KnownFinding.WithWriteBack(flags, fields.Boolean("write-back") is true);
 
     private static string PlanOf(YamlFieldReader fields)
     {
@@ -174,7 +176,7 @@ internal static partial class ReproducerYaml
         }
     }
 
-    private static KnownFinding WithRun(KnownFinding finding, YamlFieldReader run) => finding with
+    private static Reproducer WithRun(Reproducer finding, YamlFieldReader run) => finding with
     {
         Method = Method.Run,
         Workload = run.Only("workload", "nemesis", "node-count", "time-limit-seconds").Text("workload"),

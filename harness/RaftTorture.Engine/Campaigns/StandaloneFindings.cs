@@ -1,7 +1,9 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using RaftTorture.Campaigns;
 using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Sweeps;
+using RaftTorture.Lockstep;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
 
@@ -16,17 +18,9 @@ public static class StandaloneFindings
     public static void Save(Sweep sweep, TestRunResult result, Action<string> warn)
     {
         var plan = result.Record.Plan;
-        var occurrences = sweep.Result.Occurrences;
+        var occurrences = sweep.Result.Occurrences.ToList();
         FindingFiles.Save(result.Directory.Path, plan.System, occurrences.Select(seen => (seen, seen.Repeat)), warn);
-        var findings = occurrences.Select(seen => new KnownFinding(plan.World, plan.System, seen.Id, plan.Seed)
-        {
-            Method = plan.IsFuzz ? Method.Fuzz : Method.Rules,
-            Flags = seen.ReplayFlags,
-            Steps = seen.ReplaySteps,
-            Rate = seen.Rate,
-            Title = seen.Title,
-            Trigger = seen.Trigger,
-        });
+        var findings = occurrences.Select(seen => seen.Reproducer! with { World = plan.World, System = plan.System });
         try
         {
             var lines = findings.Select(each => $"{JsonSerializer.Serialize(each, RunJson.Line)}\n");
@@ -40,7 +34,7 @@ public static class StandaloneFindings
 
     /// <summary>Reads the latest record of each finding that the store has for the system of a retest.</summary>
     /// <param name="warn">Receives a line for each file that cannot be read, which is then ignored.</param>
-    public static IReadOnlyList<KnownFinding> Read(string store, CampaignPlan retest, Action<string> warn)
+    public static IReadOnlyList<Reproducer> Read(string store, CampaignPlan retest, Action<string> warn)
     {
         // A target file's 'name' replaces its file name in the name of the folder, so the records must say whose they are.
         var findings =
@@ -54,14 +48,14 @@ public static class StandaloneFindings
             from finding in ReadFile(Path.Combine(run.FullName, FileName), warn)
             where folder.Name == usual || Path.GetFileName(finding.System) == Path.GetFileName(retest.Systems[0])
             select finding with { World = retest.Worlds[0], System = retest.Systems[0] };
-        return [.. findings.DistinctBy(finding => finding.Signature)];
+        return [.. findings.DistinctBy(finding => finding.Id)];
     }
 
-    private static List<KnownFinding> ReadFile(string path, Action<string> warn)
+    private static List<Reproducer> ReadFile(string path, Action<string> warn)
     {
         try
         {
-            return [.. JsonLines.Read<KnownFinding>(path, warn)];
+            return [.. JsonLines.Read<JsonObject>(path, warn).Select(OlderCampaigns.Finding)];
         }
         catch (Exception damage) when (damage is IOException or UnauthorizedAccessException or JsonException)
         {

@@ -1,128 +1,183 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Artifacts;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Campaigns;
 
-/// <summary>A file with a line for each campaign, and beside it a chart and a badge.</summary>
+/// <summary>
+/// Stores a <see cref="Trend"/>: its state in the first line, and then a line for each campaign. A chart and a badge are beside it.
+/// </summary>
+/// <remarks>The file is read whole or refused, and is replaced whole, so no kill and no full disk can damage it.</remarks>
 public static class TrendFile
 {
     /// <summary>The name of the file beside the campaigns of one name in a store.</summary>
     public const string DefaultName = "trend.jsonl";
 
-    /// <summary>A finding runs again in so many campaigns after the last that found it: one valid run does not show a fix.</summary>
-    private const int ReplayedFor = 7;
+    /// <summary>How long a campaign waits for another that is replacing the same file.</summary>
+    private static readonly TimeSpan MaxLockWait = TimeSpan.FromSeconds(30);
 
-    /// <summary>The plan of the campaign that follows those of its name in the file; see <see cref="CampaignPlan.ContinueAt"/>.</summary>
-    public static CampaignPlan Continue(string path, CampaignPlan plan)
+    /// <returns>An empty trend if there is no such file.</returns>
+    /// <exception cref="PlanException">The file is damaged, is not a trend, or cannot be read.</exception>
+    public static Trend Read(string path)
     {
         try
         {
-            var before = CampaignsOf(path, plan.Name);
-            var recent = before.TakeLast(ReplayedFor).SelectMany(each => each.Replays).Select(each => each.Signature).ToHashSet();
-
-            // What was not tried comes first, and stays known until it is. One that is gone gets a single replay, unless the rules,
-            // which every validation tests, are that replay.
-            var known =
-                from each in FindingsOf(before)
-                where each.Life?.Stage == FindingTrend.NotTried || recent.Contains(each.Finding.Signature)
-                where each is not { Life.Stage: FindingTrend.Gone, Finding.Method: Method.Rules }
-                orderby each.Life?.Stage != FindingTrend.NotTried
-                select each.Finding with { PassesLeft = each.Life?.Replays is var (passed, all) ? Math.Max(1, all - passed) : 1 };
-            var last = before.LastOrDefault(campaign => campaign.NextSeed is not null);
-            if (before.Select(each => each.Baseline).LastOrDefault(each => each?.IsSameBuildAs(plan.Baseline) is true) is { } baseline)
-                plan = plan with { Baseline = baseline };
-            return last is null && !known.Any() ? plan
-                : plan.ContinueAt(before.Max(campaign => campaign.NextSeed) ?? plan.FirstSeed, known)
-                    .ContinueAfter(last?.Tried, last?.ClassAges);
+            if (!Directory.Exists(path) && OutputFile.Resolve(path) is not { Exists: true, Length: > 0 })
+                return new();
+            using var file = File.OpenRead(path);
+            return Parse(LinesOf(file, path));
         }
         catch (Exception damage) when (damage is IOException or UnauthorizedAccessException or JsonException)
         {
-            return plan; // Add reports that when the campaign ends.
+            throw new PlanException(
+                $"{path} is not a trend file, or is damaged: {damage.Message.TrimEnd('.')}. It was not changed. "
+                + "Restore it, move it away to begin a new trend, or give another file with --trend");
         }
     }
 
-    /// <summary>All findings that the campaigns of a name have ever had, and whether each is still open.</summary>
-    /// <exception cref="JsonException">The file is damaged.</exception>
-    public static IReadOnlyList<(KnownFinding Finding, bool IsOpen)> FindingsOf(string path, string name) =>
-        [.. FindingsOf(CampaignsOf(path, name)).Select(each => (each.Finding, each.Life is { Stage: not FindingTrend.Gone }))];
-
-    /// <summary>Whether the file has a campaign of this system in this world. A retest counts only if one of its cases passed.</summary>
-    /// <inheritdoc cref="FindingsOf(string, string)" path="/exception"/>
-    public static bool HasCampaignOf(string path, CampaignPlan plan) => CampaignsOf(path, plan.Name)
-        .SelectMany(each => each.Systems.Where(system => each.NextSeed is not null || system.Valid != 0))
-        .Any(system => system.Name == SystemCount.NameOf(plan.Worlds[0], plan.Systems[0], isControl: false));
+    /// <summary>
+    /// Reads a trend that a campaign will replace, and refuses it if one of its images would replace a file of the user's.
+    /// </summary>
+    /// <inheritdoc cref="Read"/>
+    public static Trend Open(string path)
+    {
+        var trend = Read(path);
+        OutputFile.Chart.Demand(ChartOf(path));
+        OutputFile.Chart.Demand(BadgeOf(path));
+        return trend;
+    }
 
     /// <summary>Adds a campaign, unless the file has it already: a finished campaign may be run again.</summary>
-    /// <param name="path">The file. The chart has the same name with <c>.svg</c>, and the badge with <c>.badge.svg</c>.</param>
-    /// <param name="campaign">The line to add.</param>
-    /// <param name="warn">Receives the reason if no new chart can be drawn.</param>
-    /// <param name="replaces">The <see cref="TrendPoint.Interrupted"/> of a line that this one replaces; null for none.</param>
-    /// <returns>All campaigns up to this one.</returns>
-    public static IReadOnlyList<TrendPoint> Add(string path, TrendPoint campaign, Action<string> warn, string? replaces = null)
+    /// <param name="warn">Receives the reason if a file cannot be written. The trend is then as it was.</param>
+    /// <returns>The new trend; an empty one if it could not be stored.</returns>
+    public static Trend Add(string path, CampaignSummary outcome, Action<string> warn)
     {
+        var trend = new Trend();
         try
         {
-            if (!TrendPath.IsTrend(path))
-                throw new IOException(OutputFile.WhyKept(path));
-            if (replaces is not null && JsonLines.Read<TrendPoint>(path, notice: null) is var old && old.Any(IsReplaced))
-                AtomicFile.Write(
-                    OutputFile.Resolve(path).FullName,
-                    old.Where(each => !IsReplaced(each)).Select(each => $"{JsonSerializer.Serialize(each, RunJson.Line)}\n"));
-            if (Path.GetDirectoryName(Path.GetFullPath(path)) is { } folder)
-                Directory.CreateDirectory(folder);
-            using (var lines = JsonLines.Continue<TrendPoint>(path))
-            {
-                if (!JsonLines.Read<TrendPoint>(path, notice: null).Any(campaign.IsOfSameCampaignAs))
-                    lines.Append(campaign);
-            }
-
-            TrendPoint[] campaigns = [.. JsonLines.Read<TrendPoint>(path, notice: null)];
-            var trend = UpTo(campaign, campaigns);
-            OutputFile.Chart.Write(TrendPath.ChartOf(path), TrendChart.Render(campaigns));
-            OutputFile.Chart.Write(TrendPath.BadgeOf(path), FindingLife.Badge(FindingLife.Of(trend), campaign.Validity));
-            return trend;
+            var file = OutputFile.Resolve(path);
+            file.Directory!.Create();
+            using (Lock(file))
+                trend = Write(file, Read(path).After(outcome, DateTimeOffset.UtcNow));
+            var latest = trend.Nights[^1];
+            OutputFile.Chart.Write(ChartOf(path), TrendChart.Render(trend.Nights));
+            OutputFile.Chart.Write(BadgeOf(path), FindingLives.Badge(trend.LivesOf(latest.Name), latest.Validity));
         }
-        catch (Exception damage) when (damage is IOException or UnauthorizedAccessException or JsonException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or PlanException)
         {
-            warn($"the trend chart was not updated: {damage.Message}");
-            return [];
+            warn($"the {(trend.Nights.IsEmpty ? "trend" : "trend chart")} was not updated: {failure.Message}");
         }
 
-        bool IsReplaced(TrendPoint line) => line.Interrupted == replaces;
+        return trend;
     }
 
     /// <summary>Gives the badge the verdict of a campaign that has tested nothing, and so adds no line.</summary>
     public static void UpdateBadge(string path, Validity verdict)
     {
-        if (File.Exists(path) && TrendPath.IsTrend(path))
-            OutputFile.Chart.Write(TrendPath.BadgeOf(path), FindingLife.Badge([], verdict));
+        if (File.Exists(path))
+            OutputFile.Chart.Write(BadgeOf(path), FindingLives.Badge([], verdict));
     }
 
-    /// <returns>All campaigns of the file up to this one; empty if the file does not have it.</returns>
-    /// <exception cref="JsonException">The file is damaged.</exception>
-    internal static IReadOnlyList<TrendPoint> Read(string path, TrendPoint campaign) =>
-        UpTo(campaign, [.. JsonLines.Read<TrendPoint>(path, notice: null)]);
-
-    private static TrendPoint[] CampaignsOf(string path, string name) =>
-        [.. JsonLines.Read<TrendPoint>(path, notice: null).Where(campaign => campaign.Name == name)];
-
-    /// <summary>The latest replay of each, without those that have got a newer id.</summary>
-    private static IEnumerable<(KnownFinding Finding, FindingLife? Life)> FindingsOf(TrendPoint[] campaigns)
+    /// <summary>
+    /// Replaces the file, with its permissions. An empty one has nothing to lose, and may be a device, so it is written in place.
+    /// </summary>
+    internal static Trend Write(FileInfo file, Trend trend)
     {
-        var lives = FindingLife.Of(campaigns).ToDictionary(life => new CampaignFinding(life.System, life.Signature));
-        var renamed = campaigns.SelectMany(campaign => campaign.Renamed ?? []).Select(each => each.Former).ToHashSet();
-        return
-            from finding in campaigns.Reverse().SelectMany(each => each.Replays)
-                .DistinctBy(each => (each.World, each.System, each.Signature))
-            let id = new CampaignFinding(finding.SystemName, finding.Signature)
-            where lives.ContainsKey(id) || !renamed.Contains(id)
-            select (finding, lives.GetValueOrDefault(id));
+        var lines = trend.Nights.Prepend<object>(trend).Select(line => $"{JsonSerializer.Serialize(line, RunJson.Line)}\n");
+        file.Refresh();
+        if (file is { Exists: true, Length: 0 })
+            File.WriteAllText(file.FullName, string.Concat(lines));
+        else
+            AtomicFile.Write(file.FullName, lines, Prepare);
+        return trend;
+
+        void Prepare(string draft)
+        {
+            using var written = new FileStream(draft, FileMode.Open, FileAccess.Write);
+            written.Flush(flushToDisk: true);
+            if (file.Exists && !OperatingSystem.IsWindows())
+                File.SetUnixFileMode(draft, file.UnixFileMode);
+        }
     }
 
-    private static TrendPoint[] UpTo(TrendPoint campaign, TrendPoint[] campaigns) =>
-        campaigns[..(Array.FindLastIndex(campaigns, campaign.IsOfSameCampaignAs) + 1)];
+    private static string ChartOf(string path) => Path.ChangeExtension(path, ".svg");
+
+    private static string BadgeOf(string path) => Path.ChangeExtension(path, ".badge.svg");
+
+    private static Trend Parse(IEnumerable<JsonObject> lines)
+    {
+        var trend = new Trend();
+        foreach (var (index, line) in lines.Index())
+        {
+            if (index == 0 && line["version"] is JsonValue version && line.ContainsKey("progress"))
+            {
+                trend = version.ToJsonString() == $"{Trend.CurrentVersion}" ? line.Deserialize<Trend>(RunJson.Line)!
+                    : throw new JsonException(
+                        $"it has the format {version}, and this version of raft-torture reads {Trend.CurrentVersion}");
+            }
+            else if (line.ContainsKey("isIncomplete"))
+            {
+                trend = trend.Progress.IsEmpty && index == 0 ? throw new JsonException("its first line is missing")
+                    : trend with { Nights = trend.Nights.Add(line.Deserialize<TrendPoint>(RunJson.Line)!) };
+            }
+            else
+            {
+                trend = OlderCampaigns.AddNight(trend, line);
+            }
+        }
+
+        return trend;
+    }
+
+    /// <summary>
+    /// Leaves out a last line that was cut off, because the state is in the first. Earlier versions left such lines when they were killed.
+    /// </summary>
+    private static IEnumerable<JsonObject> LinesOf(Stream file, string path)
+    {
+        JsonException? cut = null;
+        foreach (var (index, text) in BoundedLineReader.ReadWhole(file, path).Index().Where(line => !string.IsNullOrWhiteSpace(line.Item)))
+        {
+            var line = text.TrimStart('\uFEFF');
+            if (cut is not null)
+                throw cut;
+            if (line.StartsWith("{\"at\":", StringComparison.Ordinal) && JsonLines.IsIncomplete(line))
+                cut = new($"line {index + 1} is cut off");
+            else
+                yield return ObjectOf(line) ?? throw new JsonException($"line {index + 1} is not a JSON object in UTF-8");
+        }
+    }
+
+    private static JsonObject? ObjectOf(string line)
+    {
+        try
+        {
+            return JsonNode.Parse(line) as JsonObject;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Keeps two campaigns from replacing the file at once, which would lose one of them.</summary>
+    private static FileStream Lock(FileInfo file)
+    {
+        var (path, until) = (Path.Combine(file.DirectoryName!, $".{file.Name}.raft-torture-lock"), DateTime.UtcNow + MaxLockWait);
+        while (true)
+        {
+            try
+            {
+                return new(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose);
+            }
+            catch (IOException) when (File.Exists(path) && DateTime.UtcNow < until)
+            {
+                Thread.Sleep(TimeSpan.FromSeconds(0.05));
+            }
+        }
+    }
 }

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Methods;
 using RaftTorture.Engine.Sweeps;
@@ -32,15 +31,13 @@ public sealed class ValidationCases(
     private SweepOrders _orders = new();
 
     /// <summary>The calibration, which all sweeps use. A resumed validation may be on another machine, so it measures again.</summary>
-    private SystemProfile? _profile;
+    private SystemProfile? _profile, _baselineProfile;
 
     /// <summary>Completes when the first sweep has calibrated or ended. Other cases wait, because they would slow that down.</summary>
     private Task? _calibration;
 
     /// <summary>The limit is for the cases beside the search. It shrinks while runs are late, but never to none.</summary>
     public JobPool Jobs { get; } = CreatePool(MachineCapacity.Read(), maxJobs);
-
-    private BaselineReplays Comparisons { get; } = new(directory.Identity.Plan);
 
     /// <summary>Whether the search pauses for the rules or the replays. An operation test then waits for them too.</summary>
     private bool AreRulesFirst => _profile is { } profile
@@ -61,19 +58,18 @@ public sealed class ValidationCases(
 
     public async Task<(CaseResult? Result, Overload Overload)> PlayAsync(CampaignCase each, CancellationToken interrupt)
     {
-        if (IsSweep(each) && subject.WhyNoLockstep is { } why)
-            return (MethodRun.LeftOut(each, why), Overload.None);
+        var build = each.IsOnBaseline ? subject.Baseline! : subject;
+        if (each.IsSweep && subject.WhyNoLockstep is { } why)
+            return (MethodRun.ForBuild(each, MethodRun.LeftOut(each, why), IdOf(each)), Overload.None);
         each = await AfterCalibrationAsync(each);
         while (each is { Method: Method.Operations, Known: null } && AreRulesFirst && !interrupt.IsCancellationRequested)
             await Task.Delay(TrialAdmission.PollInterval, CancellationToken.None);
-        var (result, report, path) = await RunAsync(each, subject, interrupt);
+        var (result, report, path) = await RunAsync(each, build, interrupt);
         if (report?.Habits is { } learned)
-            Share(() => _profile = learned);
-        if (subject.Baseline is not null && each.Method != Method.Fuzz && result.Details is { Occurrences.Count: > 0 } details)
-        {
-            var compared = await Comparisons.CompareAsync(each, result, (replay, isOld) => ReplayAsync(replay, isOld, interrupt));
-            result = result with { Details = details with { Baseline = compared } };
-        }
+            Share(() => (_profile, _baselineProfile) = each.IsOnBaseline ? (_profile, learned) : (learned, _baselineProfile));
+        result = MethodRun.ForBuild(each, result, IdOf(each));
+        if (subject.Build?.HasChanged() is true || subject.Baseline?.Build?.HasChanged() is true)
+            result = result with { Tests = [.. result.Tests.Select(test => test with { Build = TestedBuild.Changed })] };
 
         // Never report MayHaveDecided, or the pool would discard the result. The ledger records the overload, and the case is repeated.
         return (path is null ? result : _files.Prune(each, result, path),
@@ -90,8 +86,6 @@ public sealed class ValidationCases(
         var beside = Math.Clamp(jobs - 1, 1, machine.RunsBesideLockstep);
         return new(beside, _ => { }) { ExtraSlots = Math.Clamp(jobs - beside, 0, 2) };
     }
-
-    private static bool IsSweep(CampaignCase each) => each.Method is Method.Rules or Method.Fuzz;
 
     /// <summary>Runs a case on this build or on the baseline.</summary>
     /// <returns>Its result, what its process has reported, and its directory. The last two are null if its plan was refused.</returns>
@@ -112,7 +106,7 @@ public sealed class ValidationCases(
         MethodRun.Prepare(files, plan, RequestFor(each, build));
         _running[each.Number] = files;
         var process = startAsync(plan, files, interrupt);
-        if (IsSweep(each) && build == subject)
+        if (each.IsSweep && build == subject)
             _calibration ??= AwaitCalibrationAsync(files, process);
         var problem = await process;
         _running.TryRemove(each.Number, out _);
@@ -127,34 +121,26 @@ public sealed class ValidationCases(
             result = result with { Validity = Validity.Unknown, IsHarnessFailure = hasFailed, Sentence = sentence };
         }
 
-        var details = (result.Details ?? new()) with { IsInterrupted = interrupt.IsCancellationRequested };
-        var hasFiles = IsSweep(each) || details.Occurrences.Count > 0;
-        result = result with { Seconds = watch.Elapsed.TotalSeconds, Details = details, Directory = hasFiles ? "." : result.Directory };
-        return (result.WithPaths(path => Path.GetRelativePath(directory.Path, Path.Combine(files.Path, path))), report, files.Path);
+        result = result with { Seconds = watch.Elapsed.TotalSeconds, IsInterrupted = interrupt.IsCancellationRequested };
+        return (directory.WithOwnPaths(result, files.Path), report, files.Path);
     }
 
-    /// <summary>Replays the failures of a case. A replay that was cut short counts only if it has failed.</summary>
-    private async Task<CaseResult?> ReplayAsync(CampaignCase replay, bool isOnBaseline, CancellationToken interrupt)
-    {
-        if (interrupt.IsCancellationRequested)
-            return null;
-        var (result, _, path) = await RunAsync(replay, isOnBaseline ? subject.Baseline! : subject, interrupt);
-        if (path is not null)
-            NodeData.Delete(path, Console.Error.WriteLine);
-        return interrupt.IsCancellationRequested && result.Validity != Validity.Invalid ? null : result;
-    }
+    private string? IdOf(CampaignCase each) =>
+        each.IsOnBaseline ? directory.Identity.Plan.Baseline!.Fingerprint : directory.Identity.Plan.Build;
 
     private MethodRequest RequestFor(CampaignCase each, ValidationSubject build)
     {
         var plan = directory.Identity.Plan;
-        var stops = each is { Method: Method.Fuzz, Known: null } && plan.RunFlags.Contains(Validation.StopFlag);
-        return new(each, each.Method == Method.Points ? Math.Min(maxJobs ?? int.MaxValue, Jobs.Limit + 1) : maxJobs)
+        var stops = each.IsSearch && plan.RunFlags.Contains(Validation.StopFlag);
+        var older = each.Method == Method.Fuzz ? build.Baseline?.PlanOf(each, plan).System : null;
+        return new(each, maxJobs)
         {
-            Habits = build == subject ? _profile : null,
-            BaselineSystem = each.Method == Method.Fuzz ? build.Baseline?.PlanOf(each, plan).System : null,
+            Build = IdOf(each),
+            Habits = each.IsOnBaseline ? _baselineProfile : _profile,
+            Baseline = older is null ? null : plan.Baseline! with { Version = older },
             IsRetest = plan.IsRetest,
-            SharedCalibration = IsSweep(each) ? SharedPath : null,
-            StopsUnlessExpected = stops && plan.Expected is { Findings.Count: > 0 } expected ? [.. expected.Findings.Keys] : null,
+            SharedCalibration = each.IsSweep ? SharedPath : null,
+            StopsUnlessExpected = stops && plan.Expected is { Findings.Count: > 0 } expected ? expected : null,
         };
     }
 
@@ -163,7 +149,7 @@ public sealed class ValidationCases(
     {
         var watch = Stopwatch.StartNew();
         await (_calibration ?? Task.CompletedTask);
-        return IsSweep(each) && each.TimeLimitSeconds is { } seconds
+        return each.IsSweep && each.TimeLimitSeconds is { } seconds
             ? each with { TimeLimitSeconds = Math.Max((seconds + 1) / 2, seconds - (int)watch.Elapsed.TotalSeconds) }
             : each;
     }
@@ -180,7 +166,14 @@ public sealed class ValidationCases(
         lock (_gate)
         {
             change();
-            new SharedCalibration(_profile is { IsMeasured: true } ? _profile : null) { Orders = _orders }.Write(SharedPath);
+            try
+            {
+                new SharedCalibration(_profile is { IsMeasured: true } ? _profile : null) { Orders = _orders }.Write(SharedPath);
+            }
+            catch (IOException failure) when (FullDisk.IsCause(failure))
+            {
+                // The sweeps keep their last orders, and end by themselves on a full disk.
+            }
         }
     }
 }

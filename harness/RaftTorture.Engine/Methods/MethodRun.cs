@@ -4,18 +4,18 @@ using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Jobs;
-using RaftTorture.Engine.Points;
 using RaftTorture.Engine.Sweeps;
 using RaftTorture.Engine.Verdicts;
-using RaftTorture.Linux.Points;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems;
+using RaftTorture.Worlds.Netns;
 
 namespace RaftTorture.Engine.Methods;
 
@@ -28,14 +28,9 @@ public sealed class MethodRun
 
     private readonly RunDirectory _files;
     private readonly MethodRequest _request;
-    private string? _typedProgram;
-
     private MethodRun(RunDirectory files, MethodRequest request) => (_files, _request) = (files, request);
 
-    /// <summary>Starts <c>raft-torture</c>, for crash tests side by side; null to run one at a time in this process.</summary>
-    public string[]? Program { get; set; }
-
-    internal CampaignCase Case => _request.Case;
+    private CampaignCase Case => _request.Case;
 
     private bool IsRealTime => Case.Method is Method.Run or Method.Operations;
 
@@ -61,13 +56,13 @@ public sealed class MethodRun
     /// <param name="template">Has the plan of the directory, and the system.</param>
     public async Task RunAsync(TestRun template, CancellationToken interrupt)
     {
-        (template, _typedProgram) = (template with { CreateDirectory = () => _files }, template.Program);
+        template = template with { CreateDirectory = () => _files };
         try
         {
             Write(Case.Method switch
             {
+                _ when _request.IsSurvey => new(await BuildSurvey.StartNodesAsync(template, _files, interrupt)),
                 Method.Check => new(await CheckAsync(template, interrupt)),
-                Method.Points => new(await StrikeAsync(template, interrupt)),
                 Method.Rules or Method.Fuzz => await SweepAsync(template, interrupt),
                 _ => await RunOnceAsync(template, interrupt),
             });
@@ -86,8 +81,23 @@ public sealed class MethodRun
             isUnusable: each.Method is Method.Check or Method.Rules || (each.Method == Method.Fuzz && reason is ClusterException));
 
     /// <summary>The result of a case whose method cannot run here.</summary>
-    internal static CaseResult LeftOut(CampaignCase each, string why, bool isUnusable = false) =>
-        new(each.Number, Validity.Unknown) { Sentence = why, Details = new() { IsLeftOut = true, IsUnusable = isUnusable } };
+    internal static CaseResult LeftOut(CampaignCase each, string why, bool isUnusable = false) => new(each.Number, Validity.Unknown)
+    {
+        Sentence = why,
+        IsLeftOut = true,
+        IsUnusable = isUnusable,
+        Tests = isUnusable || each.Known is not null ? [] : [new(Ledger.WholeMethod, new TrialOutcome.MissingPrerequisite(why))],
+    };
+
+    /// <summary>Names the build in each result, and adds the replays that a case lacks. Of the baseline, only replays are kept.</summary>
+    internal static CaseResult ForBuild(CampaignCase each, CaseResult result, string? build) => result with
+    {
+        Tests =
+        [
+            .. result.Tests.Concat(result.AsReplays(each)).Where(test => test.IsReplay || !each.IsOnBaseline)
+                .Select(test => test with { Build = test.Build ?? build }),
+        ],
+    };
 
     /// <summary>The result of a real-time run. A stall on an overloaded machine is unresolved until it is repeated alone.</summary>
     internal static CaseResult ResultOf(CampaignCase each, RunRecord record, Occurrence[] occurrences, bool isCutShort)
@@ -99,25 +109,37 @@ public sealed class MethodRun
         TrialFailure[] certain = [.. failures.Where(failure => IsCertain(failure.Harm))];
         var doubt = certain.Length < failures.Length ? LivenessVerdict.Overloaded(verdict.Parts.First(IsStall).Summary)
             : RuleOutcome.WhyInconclusive(verdict, result: null, isCutShort) ?? (isLate && !isCutShort ? WhyNoProgress(verdict) : null);
-        var isComplete = each.Known is null && !isCutShort && verdict.Parts.All(part => part.Validity != Validity.Unknown);
+        var untested = verdict.Parts.Where(part => part.Validity == Validity.Unknown).ToList();
+        var lacksOnlyPowerCuts = untested is [{ Checker: PowerCutVerdict.Name }] && !isCutShort && each.Known is null;
+        var isComplete = each.Known is null && !isCutShort && (untested is [] || lacksOnlyPowerCuts);
+        var validity = doubt is not null && certain is [] ? Validity.Unknown
+            : lacksOnlyPowerCuts && result.Validity == Validity.Unknown ? Validity.Valid
+            : result.Validity;
         List<TrialOutcome> outcomes =
             [.. certain.Select(failure => new TrialOutcome.Failed(failure.Id, failure.Harm) { DecidesSubject = isComplete })];
+        if (lacksOnlyPowerCuts)
+        {
+            var why = untested[0].Summary.Split("because ", 2)[^1];
+            outcomes.Add(new TrialOutcome.Skipped(PowerCutVerdict.Question, why) { AbandonedCheck = PowerCutVerdict.Name });
+        }
+
         if (doubt is not null)
             outcomes.Add(new TrialOutcome.Inconclusive($"{(each.Known is null ? name : "a known finding")}: {doubt}"));
-        else if (verdict.Validity == Validity.Valid)
+        else if (validity == Validity.Valid)
             outcomes.Add(new TrialOutcome.Passed(isComplete));
-        else if (verdict.Validity == Validity.Unknown)
+        else if (validity == Validity.Unknown)
             outcomes.Add(new TrialOutcome.NotTriggered(result.Sentence));
+
+        // The seed alone would give a replay another order of situations, and no operation.
+        var needsPlan = each.Known is null && record.Plan is not { DeferredSituations: null, Operation: null, WriteBack: false };
+        var test = each.ToReproducer("");
+        test = test with { Plan = needsPlan ? PlanYaml.Write(record.Plan) : test.Plan, Needs = test.Needs ?? result.Conditions?.Had };
+        var tests = outcomes.Select(outcome => new TestResult(Ledger.WholeMethod, outcome) { Trial = each.Known?.Test ?? name });
         return result with
         {
-            Validity = doubt is not null && certain is [] ? Validity.Unknown : result.Validity,
-            Details = new()
-            {
-                Ledger = outcomes is [] ? null
-                    : [.. outcomes.Select(outcome => new TestResult(Ledger.WholeMethod, outcome) { Trial = $"case {each.Number}" })],
-                Occurrences = [.. occurrences.Where(seen => IsCertain(seen.Harm))],
-                Nodes = record.Plan.Nodes.Length,
-            },
+            Validity = validity,
+            Tests = TestResult.WithEvidence(tests, [.. occurrences.Where(seen => IsCertain(seen.Harm)).Select(seen => seen.With(test))]),
+            Nodes = record.Plan.Nodes.Length,
         };
 
         bool IsCertain(Harm harm) => harm != Harm.Stall || !isLate || each.IsRepeat;
@@ -133,9 +155,18 @@ public sealed class MethodRun
 
     private void Write(MethodReport report)
     {
-        if (report.Result.Details is { } details && _typedProgram is { } program)
-            report = report with { Result = report.Result with { Details = PortableCommands.Add(details, Case.Method!.Value, program) } };
-        AtomicFile.Write(ReportPath(_files), JsonSerializer.Serialize(report, RunJson.Line));
+        var result = report.Result.WithEvidence(seen => seen with { NeedsRoot = NeedsRoot(seen) });
+        var hasFiles = Case.IsSweep || result.Occurrences.Any();
+        result = ForBuild(Case, result with { Directory = hasFiles ? "." : result.Directory }, _request.Build);
+        AtomicFile.Write(ReportPath(_files), JsonSerializer.Serialize(report with { Result = result }, RunJson.Line));
+    }
+
+    /// <summary>A real-time test chooses its faults from those that it can inject, so its seed means another test without root.</summary>
+    private bool NeedsRoot(Occurrence seen)
+    {
+        var crashes = seen.Trigger is { IsTested: true } ? TriggerClass.PowerCut : TriggerClass.Restart;
+        var isRoot = OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess && !NetnsReexec.IsWithoutRoot;
+        return isRoot && (IsRealTime || seen.Trigger?.Classes.WithImplied().HasFlag(crashes) is true);
     }
 
     private CaseResult NoStart(Verdict verdict) =>
@@ -147,40 +178,46 @@ public sealed class MethodRun
         var (sweep, watch) = (Sweep.For(template), Stopwatch.StartNew());
         (sweep.Jobs, sweep.Case, sweep.Profile) = (_request.Jobs, Case, _request.Habits ?? new());
         sweep.ReadOrders = _request.SharedCalibration is { } path ? () => SharedCalibration.Read(path).Orders : null;
-        sweep.Replays = Case.Known is null ? null : [.. Case.Replays.Select(known => known.ToReplay(_request.IsRetest))];
-        sweep.Changed = Report;
-        if (_request.BaselineSystem is { } older)
-            sweep.Baseline = ResolvedPlan.Resolve(template.Plan with { System = older }, PlanOrigin.File);
-        var (record, _, startFailure) = await sweep.RunAsync(stop.Token);
-        var warnings = record.Environment.Where(entry => entry.Key == TestRun.WarningsName).SelectMany(entry => entry.Value.Split('\n'));
-        string[] machineLacks = WatchedProgram.WhyMissing is null ? [] : [Prerequisite.PointsId];
-        var result = startFailure is null
-            ? RealCases.ResultOf(Case, record, ".") with { Details = Complete(sweep.Result) }
-            : NoStart(record.Verdict);
-        return new(result with { Seconds = watch.Elapsed.TotalSeconds }) { Habits = sweep.Profile.ForNextSweep() };
+        (sweep.Changed, sweep.RepeatShare) = (Report, _request.IsRetest ? 1 : Validation.RepeatShare);
+        if (_request.Baseline is { } older)
+        {
+            sweep.Baseline = ResolvedPlan.Resolve(template.Plan with { System = older.Version }, PlanOrigin.File);
+            sweep.Compared = new(Case.Compared, [], _request.Build, older.Fingerprint);
+        }
 
-        void Report(SweepCounts counts, MethodResult soFar)
+        var run = await sweep.RunAsync(stop.Token);
+        var warnings = run.Record.Environment.Where(entry => entry.Key == TestRun.WarningsName)
+            .SelectMany(entry => entry.Value.Split('\n'));
+        var (ended, result) = (RealCases.ResultOf(Case, run.Record, "."), sweep.Result);
+        result = run.StartFailure is not null ? NoStart(run.Record.Verdict)
+            : result with { Validity = ended.Validity, Signature = ended.Signature, Sentence = ended.Sentence, Warnings = [.. warnings] };
+        result = result with { Seconds = watch.Elapsed.TotalSeconds, Trouble = run.StoreProblem };
+        return new(result) { Habits = sweep.Profile.ForNextSweep() };
+
+        void Report(SweepCounts counts, CaseResult soFar)
         {
             string[] settled = [.. sweep.SettledIds];
-            Write(new(new(Case.Number, Validity.Unknown) { Details = soFar, Seconds = watch.Elapsed.TotalSeconds })
+            Write(new(soFar with { Seconds = watch.Elapsed.TotalSeconds })
             {
                 Progress = counts.Full,
                 BriefProgress = counts.Brief,
                 SettledIds = settled,
                 Habits = sweep.Profile.IsMeasured ? sweep.Profile.ForNextSweep() : null,
             });
-            if (_request.StopsUnlessExpected is { } expected && soFar.Occurrences.Any(seen => settled.Contains(seen.Id)
-                && !(seen.Alongside ?? []).Append(seen.Id).Any(expected.Contains)))
+            if (_request.StopsUnlessExpected is not { } listed)
+                return;
+            var expected = new ExpectedFindings(listed, [.. soFar.Occurrences.Select(seen => (Case, seen))]);
+            if (settled.Any(id => expected.Why(id) is null))
                 _ = stop.CancelAsync();
         }
-
-        MethodResult Complete(MethodResult details) =>
-            details with { Warnings = [.. warnings], Lacks = [.. details.Lacks, .. machineLacks] };
     }
 
     private async Task<MethodReport> RunOnceAsync(TestRun template, CancellationToken interrupt)
     {
-        var (record, _, startFailure) = await template.RunAsync(interrupt);
+        var run = await template.RunAsync(interrupt);
+        var (record, _, startFailure) = run;
+        if (run.StoreProblem is { } full && record.Verdict.Validity != Validity.Invalid)
+            return new(new(Case.Number, Validity.Unknown) { Trouble = full });
         if (startFailure is not null && Case.Method == Method.Operations)
             return new(OperationResults.NotStarted(Case, record));
         if (startFailure is not null)
@@ -188,9 +225,6 @@ public sealed class MethodRun
         var where = record.Plan.Operation ?? $"seed {Case.Seed}";
         var occurrences = record.Verdict.Validity == Validity.Invalid ? Occurrences.FromRun(record, where, ".") : [];
 
-        // The seed alone would give a replay another order of situations, and no operation.
-        if (record.Plan.DeferredSituations is not null || record.Plan.Operation is not null)
-            occurrences = [.. occurrences.Select(seen => seen with { ReplayPlan = PlanYaml.Write(record.Plan) })];
         var result = ResultOf(Case, record, [.. occurrences], isCutShort: interrupt.IsCancellationRequested);
         return Case.Method == Method.Operations ? new(OperationResults.From(Case, record, result))
             : new(result) { Overload = record.ToOverload() };
@@ -222,53 +256,19 @@ public sealed class MethodRun
         whyUnusable ??= doubt is { Meaning: StepMeaning.Unusable } && !isTrusted ? $"{doubt.What}: {doubt.Words}" : null;
         await File.AppendAllLinesAsync(_files.Log, lines, CancellationToken.None);
         string[] shown = whyUnusable is null && doubt is null ? [] : [.. lines, $"The node logs are in {_files.Path}/nodes."];
-        return new(Case.Number, check.Failures.Count > 0 ? Validity.Invalid : whyUnusable is null ? Validity.Valid : Validity.Unknown)
+        var test = new Reproducer("", Case.Seed) { Method = Method.Check };
+        var isComplete = whyUnusable is null && check.Failures.Count == 0;
+        TrialOutcome[] outcomes = doubt is not null ? [new TrialOutcome.Inconclusive($"target check reported {doubt.What}: {doubt.Words}")]
+            : isComplete ? [new TrialOutcome.Passed()]
+            : [];
+        var tests = outcomes.Select(outcome => new TestResult(Ledger.WholeMethod, outcome) { Trial = $"case {Case.Number}" });
+        return new(Case.Number, check.Failures.Count > 0 ? Validity.Invalid : isComplete ? Validity.Valid : Validity.Unknown)
         {
             Sentence = whyUnusable ?? "",
-            Details = new()
-            {
-                IsUnusable = whyUnusable is not null,
-                FailedStep = doubt is null ? null : $"{doubt.What}: {doubt.Words}",
-                Occurrences = check.Failures,
-                Items = [.. shown.Select(line => new TestedItem("", Validity.Unknown, line))],
-            },
+            IsUnusable = whyUnusable is not null,
+            Output = shown,
+            Tests = TestResult.WithEvidence(tests, [.. check.Failures.Select(seen => seen.With(test))]),
         };
-    }
-
-    private async Task<CaseResult> StrikeAsync(TestRun template, CancellationToken interrupt)
-    {
-        var jobs = JobPool.For(template.Plan.World, Program is null ? 1 : _request.Jobs, _ => { });
-        var options = new PointSweepOptions(TimeSpan.FromSeconds(Case.TimeLimitSeconds!.Value), jobs, Program ?? [])
-        {
-            StopsAtViolation = template.Plan.StopAtViolation,
-            MinCoveragePercent = 0,
-            Shard = Case.Part ?? Shard.Whole,
-        };
-        var sweep = PointSweep.InStore(
-            _files.Path, template with { Plan = template.Plan with { StopAtViolation = false } }, TextWriter.Null);
-        await sweep.PlayAsync(options, interrupt);
-        if (sweep.Results.ToList() is not [_, ..] strikes)
-            return LeftOut(Case, sweep.WhyUntested ?? "the time was up before the first crash test");
-        return new(Case.Number, strikes.Max(strike => strike.Validity))
-        {
-            Details = new()
-            {
-                Occurrences = [.. strikes.Where(strike => strike.Validity == Validity.Invalid).SelectMany(OccurrencesOf)],
-                Items = [.. strikes.Select(strike => strike.ToItem())],
-            },
-        };
-    }
-
-    private IEnumerable<Occurrence> OccurrencesOf(PointResult strike)
-    {
-        var (record, directory) = (RunDirectory.Load(strike.Directory), Path.GetRelativePath(_files.Path, strike.Directory));
-        var occurrences = !RunVerdict.IsFailedStart(record.Verdict) ? Occurrences.FromRun(record, strike.Trigger, directory) :
-        [
-            Occurrences.FromCrash(
-                record.Verdict.Parts[0].NodeFailures?[0] ?? new("a node", 0, IsAtStart: true) { HasEnded = true },
-                [$"The fault: {strike.Trigger}."], Occurrence.At(strike.Trigger, directory, strike.Repeat)),
-        ];
-        return occurrences.Select(seen => seen with { ReplayPlan = PlanYaml.Write(record.Plan) });
     }
 }
 
@@ -284,11 +284,17 @@ internal sealed record MethodRequest(CampaignCase Case, int? Jobs)
     /// <summary>The path of the validation's <see cref="Sweeps.SharedCalibration"/>; null unless the case is a sweep.</summary>
     public string? SharedCalibration { get; init; }
 
-    /// <summary>The system with whose build a case of <c>fuzz</c> compares its failures; otherwise null.</summary>
-    public string? BaselineSystem { get; init; }
+    /// <summary>Whether it only starts the nodes, for a <see cref="BuildSurvey"/>.</summary>
+    public bool IsSurvey { get; init; }
 
-    /// <summary>The expected ids, if the search must end at the first finding with another id; otherwise null.</summary>
-    public IReadOnlyList<string>? StopsUnlessExpected { get; init; }
+    /// <summary>The id of the build that it tests.</summary>
+    public string? Build { get; init; }
+
+    /// <summary>The build with which a case of <c>fuzz</c> compares its failures, with its whole system as the version; or null.</summary>
+    public Baseline? Baseline { get; init; }
+
+    /// <summary>The expected findings, if the search must end at the first finding with another id; otherwise null.</summary>
+    public Expectations? StopsUnlessExpected { get; init; }
 }
 
 /// <summary>The file that a method leaves.</summary>

@@ -15,7 +15,7 @@ internal static class OperationResults
     /// <summary>Adds the warnings and the operation's row of the report to the result of its real-time run.</summary>
     public static CaseResult From(CampaignCase each, RunRecord record, CaseResult run)
     {
-        var (name, details) = (each.Operation!, run.Details!);
+        var name = each.Operation!;
         var script = record.Verdict.Parts.FirstOrDefault(part => part.Checker == OperationVerdict.Name);
         if (name == OperationTest.SingleNode.Name && script is not null && record.Receipts.IsEmpty)
             return Skipped(each, script.Summary) with { Directory = run.Directory };
@@ -25,11 +25,8 @@ internal static class OperationResults
         var why = script?.Validity == run.Validity ? script.Summary : run.Sentence;
         return run with
         {
-            Details = details with
-            {
-                Ledger = [.. (details.Ledger ?? []).Select(entry => entry with { Subject = name }), .. warnings],
-                Items = [new(name, run.Validity, why) { HasWarning = warnings.Any() }],
-            },
+            Tests = [.. run.Tests.Select(test => test with { Subject = name }), .. warnings],
+            Subjects = [new(name, run.Validity, why) { HasWarning = warnings.Any() }],
         };
     }
 
@@ -48,10 +45,7 @@ internal static class OperationResults
     private static CaseResult Untested(CampaignCase each, string why, TrialOutcome outcome) => new(each.Number, Validity.Unknown)
     {
         Sentence = why,
-        Details = new()
-        {
-            Ledger = [new(each.Operation!, outcome)],
-            Items = [new(each.Operation!, Validity.Unknown, why) { IsSkipped = outcome is TrialOutcome.MissingPrerequisite }],
-        },
+        Tests = [new(each.Operation!, outcome)],
+        Subjects = [new(each.Operation!, Validity.Unknown, why) { IsSkipped = outcome is TrialOutcome.MissingPrerequisite }],
     };
 }

@@ -1,20 +1,49 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Methods;
 
-/// <summary>Finds the commit of the system under test: that of the Git repository which has its target file.</summary>
-public static class SourceCommit
+/// <summary>The commit that is checked out in a Git repository whose tracked files have no changes.</summary>
+/// <param name="Root">The top folder of the repository.</param>
+public sealed record SourceCommit(string Hash, string Root)
 {
-    /// <returns>Null for a shipped system, without Git, and if tracked files have changes, because no commit was tested then.</returns>
-    public static string? Of(string system)
+    /// <summary>The commit that clones have. For a pull request, GitHub checks out a merge that its next push replaces.</summary>
+    public string PublicHash
     {
-        var file = SystemName.Parse(system).Name;
-        if (!File.Exists(file))
+        get
+        {
+            var branch = Environment.GetEnvironmentVariable("GITHUB_REF") ?? "";
+            if (!branch.StartsWith("refs/pull/", StringComparison.Ordinal) || Environment.GetEnvironmentVariable("GITHUB_SHA") != Hash)
+                return Hash;
+
+            // A shallow clone hides the parents from other commands.
+            var header = (Git(Root, "cat-file", "commit", Hash) ?? "").Split('\n').Select(line => line.Split(' '));
+            return header.ToList() is [_, ["parent", _], ["parent", var head], ..] ? head : Hash;
+        }
+    }
+
+    /// <param name="path">A file or a folder in the repository.</param>
+    /// <returns>Null without Git, and if tracked files have changes, because no commit is tested then.</returns>
+    public static SourceCommit? Of(string path)
+    {
+        if (!Path.Exists(path))
             return null;
-        var folder = Path.GetDirectoryName(Path.GetFullPath(file))!;
-        return Git(folder, "status", "--porcelain", "--untracked-files=no") is "" ? Git(folder, "rev-parse", "--verify", "HEAD") : null;
+        var folder = Directory.Exists(path) ? path : Path.GetDirectoryName(Path.GetFullPath(path))!;
+        var isClean = Git(folder, "status", "--porcelain", "--untracked-files=no") is "";
+        return isClean && Git(folder, "rev-parse", "HEAD", "--show-toplevel")?.Split('\n') is [var hash, var root] ? new(hash, root) : null;
+    }
+
+    /// <summary>Whether another commit descends from this one, as the tip of a branch does during a bisection.</summary>
+    public bool IsBefore(string other) =>
+        other != Hash && Git(Root, "merge-base", "--is-ancestor", "--end-of-options", Hash, other) is not null;
+
+    /// <summary>Returns those of these files that Git ignores. They are taken to be built from the commit.</summary>
+    internal IReadOnlyList<string> Products(IEnumerable<string> files)
+    {
+        string[] inside = [.. files.Where(file => file.StartsWith($"{Root}/", StringComparison.Ordinal))];
+        string[] command = ["--literal-pathspecs", "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--"];
+        var ignored = inside is [] ? null : Git(Root, [.. command, .. inside]);
+        return [.. (ignored ?? "").Split('\0', StringSplitOptions.RemoveEmptyEntries).Select(name => $"{Root}/{name}")];
     }
 
     /// <summary>Under sudo the repository belongs to another user, so Git must accept it, and must not rewrite its index as root.</summary>

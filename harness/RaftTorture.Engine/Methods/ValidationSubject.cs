@@ -1,5 +1,5 @@
 using RaftTorture.Campaigns;
-using RaftTorture.Engine.Points;
+using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
@@ -25,6 +25,8 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
     /// <summary>Lets a built-in system take snapshots under that load. A target file sets its own threshold.</summary>
     private const int OperationSnapshotThreshold = 100;
 
+    private const string NeedOfRoot = "power cuts need root: put `sudo env \"PATH=$PATH\"` before the command";
+
     private readonly Plan _run = resolve(template);
 
     /// <summary>Why rules and fuzz cannot run here; null if they can.</summary>
@@ -32,6 +34,17 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
 
     /// <summary>The older build with which failures are compared; null for none.</summary>
     public ValidationSubject? Baseline { get; init; }
+
+    /// <summary>The ids of its images.</summary>
+    public IReadOnlyList<string> Images { get; set; } = [];
+
+    /// <summary>What its nodes run; null in a unit test, and until it is surveyed.</summary>
+    public TestedBuild? Build { get; set; }
+
+    /// <summary>The files that its target file names, including those of a second version.</summary>
+    internal IEnumerable<string> NamedFiles => [.. system?.Files(_run) ?? [], .. system?.Other?.Files(_run) ?? []];
+
+    internal bool RunsFromImages => system is { NeedsImages: true };
 
     private bool SetsThreshold => template.SnapshotThreshold != new Plan { Seed = 0 }.SnapshotThreshold;
 
@@ -44,27 +57,27 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
     /// <exception cref="PlanException">The budget is out of range, or the description expects a gap that does not exist.</exception>
     public CampaignPlan CreateCampaign(string name, double minutes)
     {
-        string[] known = [.. ValidationVerdict.GapNames];
+        string[] known = [.. Obligations.GapNames];
         if (system?.Expected?.Gaps.Keys.FirstOrDefault(gap => !known.Contains(gap)) is { } unknown)
         {
             var guess = NearestName.Of(unknown, known) is { } near ? $"did you mean {near}?" : "name a rule, an activity or a method";
             throw new PlanException($"{name} expects the gap '{unknown}', which does not exist: {guess}");
         }
 
-        var methods = Enum.GetValues<Method>().Where(method => method != Method.Check || system is not null);
+        var methods = Enum.GetValues<Method>().Where(method => method != Method.Points && (method != Method.Check || system is not null));
         return Validation.Create(Plan.UsualName(name, "validate"), name, _run.World, minutes, methods) with
         {
             Loads = Loads().ToList() is [_, ..] loads ? loads : null,
             Expected = system?.Expected,
+            WhyNoPowerCuts = system?.Ask(_run, made => made.IsDurable) is false || Environment.IsPrivilegedProcess ? null : NeedOfRoot,
             UntestedOptions = UntestedOptions().ToList() is [_, ..] options ? options : null,
             SkippedOperations = OperationTest.Names.Select(each => (Name: each, Why: WhySkipped(each))).Where(each => each.Why is not null)
                 .ToDictionary(each => each.Name, each => each.Why!),
         };
     }
 
-    /// <summary>A hash of the target file, and of the programs and other files that it names; null for the reference system.</summary>
-    /// <param name="images">The ids of its images.</param>
-    public string? Fingerprint(IEnumerable<string> images) => system?.Fingerprint(_run, images);
+    /// <summary>The <see cref="Campaigns.CampaignIdentity.Fingerprint"/> of both builds, once they are surveyed.</summary>
+    public string Fingerprint() => $"{system?.Fingerprint(_run, Images)}{Build?.Hash}{Baseline?.Build?.Hash}";
 
     /// <exception cref="PlanException">The method of the case cannot test this system.</exception>
     internal Plan PlanOf(CampaignCase each, CampaignPlan campaign)
@@ -75,15 +88,8 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
         var plan = resolve(each.Method switch
         {
             Method.Check => _run,
-            Method.Run => RunOf(each, campaign) with { StopAtViolation = stops },
+            Method.Run => RunOf(each) with { StopAtViolation = stops },
             Method.Operations => OperationOf(each.Operation!) with { Seed = each.Seed, StopAtViolation = stops },
-            Method.Points => WithSystem(PointSweep.DefaultPlan) with
-            {
-                Name = "points",
-                Seed = each.Seed,
-                World = PointSweep.DefaultWorld(system),
-                StopAtViolation = stops,
-            },
             _ => SweepOf(each) with { StopAtViolation = stops && each.Known is null },
         });
         PlanValidation.Demand(plan);
@@ -152,7 +158,7 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
         return operation == OperationTest.SingleNode.Name ? plan with { Nodes = plan.Nodes[..1] } : plan;
     }
 
-    private Plan RunOf(CampaignCase each, CampaignPlan campaign)
+    private Plan RunOf(CampaignCase each)
     {
         if (each.Known is { Plan: { } yaml })
             return WithSystem(PlanYaml.Parse(yaml));
@@ -164,7 +170,7 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
             plan = plan with { Workload = workload };
         if (each.Nemesis is { } nemesis)
             plan = plan with { Nemesis = [.. nemesis.Split(',')], Revision = PlanDefaults.LatestRevision };
-        return template.Has.Nodes || system?.ComposeNodes is not null || each.NodesIn(campaign) is not { } count
+        return template.Has.Nodes || system?.ComposeNodes is not null || each.Nodes is not { } count
             ? plan
             : plan with { Nodes = [.. Enumerable.Range(1, count).Select(number => $"n{number}")] };
     }
@@ -175,7 +181,7 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
             new Plan { Seed = each.Seed, World = WorldCatalog.Lockstep, TimeLimitSeconds = each.TimeLimitSeconds!.Value });
         plan = plan with { WriteBack = each is { WritesBack: true, Method: Method.Rules } }; // The search decides that for each test.
         var rules = each.Known is null ? each.Rules ?? each.Part?.Rules
-            : each.Replays.Select(known => known.ToReplay().Rule?.Name).OfType<string>().Distinct();
+            : each.Replays.Select(known => known.RuleName).OfType<string>().Distinct();
         return each.Method == Method.Fuzz ? plan with { Activities = [.. each.Part?.Activities ?? [Activity.Any]] }
             : plan with { Rules = rules is null ? null : [.. rules] };
     }

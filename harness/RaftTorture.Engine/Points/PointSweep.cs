@@ -101,7 +101,7 @@ public sealed class PointSweep
         var steps = await StepsAsync(interrupt);
         foreach (var step in options.OnlyLists ? steps : [])
             _output.WriteLine($"{PointFault.WordOf(step.Step)}\n{string.Concat(step.Points.Select(each => $"{each.Count,7}  {each.Point}\n"))}");
-        var trials = TrialsOf(steps, _plan).RemoveAll(trial => !options.Shard.HasPoint(trial.Trigger));
+        var trials = TrialsOf(steps, _plan);
         var untested = WhyUntested = WhyNoFsync(steps);
         if (options.OnlyLists || trials.IsEmpty)
             return options.OnlyLists && !trials.IsEmpty ? Validity.Valid : End([], 0, untested, options, isInterrupted: false);
@@ -233,9 +233,6 @@ public sealed class PointSweep
 public sealed record PointSweepOptions(TimeSpan Budget, JobPool Jobs, string[] Program)
 {
     public bool OnlyLists { get; init; }
-
-    /// <summary>The shard whose crash points are tested.</summary>
-    public Shard Shard { get; init; } = Shard.Whole;
 
     public bool StopsAtViolation { get; init; }
 

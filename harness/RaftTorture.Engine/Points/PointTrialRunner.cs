@@ -33,8 +33,6 @@ internal sealed record PointResult(string Trigger, Validity Validity, string Sen
     [JsonIgnore]
     public string? StoreProblem { get; init; }
 
-    public TestedItem ToItem() => new(Trigger, Validity, Sentence) { IsInconclusive = IsInconclusive };
-
     public Trial ToTrial() => new("points", Trigger, Validity, "point", Sentence) { Seconds = Seconds, Details = Repeat, File = Directory };
 }
 

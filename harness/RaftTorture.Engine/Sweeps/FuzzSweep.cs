@@ -25,7 +25,10 @@ internal sealed class FuzzSweep : Sweep
             HasFixedSize = Plan.Nodes.Length > Episode.NodeCount || isCompose,
             WhyNoBystander = Plan.Nodes.Length == Episode.NodeCount && isCompose ? "the Compose file has three nodes" : null,
         };
-        var search = new FuzzSearch(Plan, episodes, addsNodes: !isCompose, Case?.Explained, Replays, hasBaseline: Baseline is not null);
+        var search = new FuzzSearch(Plan, episodes, addsNodes: !isCompose, Case?.Explained, Replays, Compared)
+        {
+            RepeatShare = RepeatShare,
+        };
         search.RepeatFirst(Case?.Memory?.Values.SelectMany(activity => activity.Inconclusive) ?? []);
         return search;
     });
@@ -86,10 +89,10 @@ internal sealed class FuzzSweep : Sweep
 
     private Triage Triage => Search.Triage;
 
-    private protected override IEnumerable<TestedItem> Items(Ledger ledger) =>
+    private protected override IEnumerable<SubjectStatus> Items(Ledger ledger) =>
         from tally in Episodes.Tallies
         let row = RowOf(tally, ledger)
-        select new TestedItem(row.Name, row.Validity, row.Why)
+        select new SubjectStatus(row.Name, row.Validity, row.Why)
         {
             IsSkipped = row.IsSkipped,
             LackedTime = IsCutShort && !tally.SetupFailures.HasRepeated
@@ -139,11 +142,11 @@ internal sealed class FuzzSweep : Sweep
             Id = Triage.IdOf(finding),
             Alongside = all.Select(each => each.Companions.Select(Triage.IdOf)).Aggregate(Enumerable.Intersect)
                 .ToList() is [_, ..] ids ? ids : null,
-            ReplayFlags = KnownFinding.WithWriteBack(KnownFinding.FlagsOf(plan.Episodes!.Value, plan.SnapshotThreshold), plan.WriteBack),
-            ReplaySteps = StepSearch.Describe(reproducer, failure.Steps.TakeLast(reproducer.Length)),
             Rate = runs > 0 ? new(failures, runs) : null,
         };
-        return Occurrences.FromEpisodes(Kept(failure.Trial), failure.Observed, finding.Trigger, place);
+        var steps = StepSearch.Describe(reproducer, failure.Steps.TakeLast(reproducer.Length));
+        return Occurrences.FromEpisodes(Kept(failure.Trial), failure.Observed, finding.Trigger, place)
+            .With(failure.ToReproducer(reproducer) with { Seed = Plan.Seed, Steps = steps ?? [] });
     }
 
     /// <summary>Returns all failures that have the same id as this one.</summary>

@@ -37,11 +37,11 @@ internal sealed class RuleSweep : Sweep
 
     private protected override IEnumerable<Occurrence> Failures => Search.Failures.Select(OccurrenceOf);
 
-    private protected override IEnumerable<TestedItem> Items(Ledger ledger) =>
+    private protected override IEnumerable<SubjectStatus> Items(Ledger ledger) =>
         from tally in Search.Tallies
         orderby Rule.All.IndexOf(tally.Rule)
         let row = new RuleRow(tally.Rule, OutcomeOf(tally, ledger))
-        select new TestedItem(row.Name, row.Validity, row.Why)
+        select new SubjectStatus(row.Name, row.Validity, row.Why)
         {
             IsSkipped = row.IsSkipped,
             LackedTime = IsCutShort && row.Outcome.State == RuleState.NotTested && Search.LacksTime(tally),
@@ -85,11 +85,16 @@ internal sealed class RuleSweep : Sweep
         var tally = Search.Tallies.First(tally => tally.Rule == each.Rule);
         var place = Occurrence.At(each.Rule.Name, FolderOf(each.Trial), RepeatOf(each.Rule, each.Trial)) with
         {
-            ReplayFlags =
-                KnownFinding.WithWriteBack(KnownFinding.FlagsOf(each.Rule, each.Number, each.After), Kept(each.Trial).Plan.WriteBack),
             Rate = new(1, 1 + tally.PassesOf(each.Number)),
         };
-        return Occurrences.FromRule(Kept(each.Trial), each, tally.Trigger, place);
+        return Occurrences.FromRule(Kept(each.Trial), each, tally.Trigger, place).With(new("", Plan.Seed)
+        {
+            Method = Method.Rules,
+            RuleName = each.Rule.Name,
+            Trial = each.Number,
+            AfterRules = each.After,
+            WritesBack = Kept(each.Trial).Plan.WriteBack,
+        });
     }
 
     /// <summary>Returns the command that tests a rule again. For a reused cluster, it also repeats the earlier tests.</summary>

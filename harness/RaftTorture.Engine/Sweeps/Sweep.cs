@@ -59,7 +59,7 @@ public abstract class Sweep
     public Action<string> Progress { get; set; } = _ => { };
 
     /// <summary>Receives the counts and the result so far after each trial, so that no finding is lost if this process is killed.</summary>
-    internal Action<SweepCounts, MethodResult>? Changed { get; set; }
+    internal Action<SweepCounts, CaseResult>? Changed { get; set; }
 
     /// <summary>Returns the current orders of the validation; null if this sweep runs alone.</summary>
     internal Func<SweepOrders>? ReadOrders { get; set; }
@@ -70,30 +70,37 @@ public abstract class Sweep
     /// <summary>The older build with which a search compares its failures; null for none.</summary>
     internal ResolvedPlan? Baseline { get; set; }
 
+    /// <summary>What is known about the failures of both builds; null without a baseline.</summary>
+    internal Replays? Compared { get; set; }
+
+    /// <inheritdoc cref="Lockstep.Fuzz.FuzzSearch.RepeatShare"/>
+    internal double RepeatShare { get; set; } = 1;
+
+    /// <summary>Is called whenever the nodes of a cluster run.</summary>
+    internal Action? ClusterStarted { get; set; }
+
+    /// <summary>Is called whenever a cluster has been taken down.</summary>
+    internal Action? ClusterEnded { get; set; }
+
     /// <summary>The known findings to replay instead of testing rules or searching; null for none.</summary>
-    internal IReadOnlyList<Replay>? Replays { get; set; }
+    private protected IReadOnlyList<Reproducer>? Replays => Case?.Known is null ? null : Case.Replays;
 
     /// <summary>What is known about the system. If an earlier sweep has calibrated it, no trial has to wait for a calibration.</summary>
     internal SystemProfile Profile { get; set; } = new();
 
     /// <summary>What the sweep has found and tested so far. Paths are relative to its directory.</summary>
-    internal MethodResult Result
+    internal CaseResult Result
     {
         get
         {
             var ledger = Search.Ledger;
-            string[] lacks = [.. Lacks.Select(each => each.Id)];
-            var replays = Replays is null ? null : Search.ReplayResults.Select(WithReason).ToList();
-            return new()
+            return new(Case?.Number ?? 0, Validity.Unknown)
             {
-                Ledger = ledger.Entries,
-                Occurrences = [.. Failures],
-                Items = [.. Items(ledger)],
-                Lacks = lacks,
-                Replays = replays,
+                Sentence = WhyNotRun,
+                Tests = [.. TestResult.WithEvidence(ledger.Entries, [.. Failures]), .. Search.ReplayResults],
+                Subjects = [.. Items(ledger)],
+                Lacks = [.. Lacks.Select(each => each.Id)],
             };
-
-            ReplayResult WithReason(ReplayResult replay) => replay with { WhyNotTriggered = replay.WhyNotTriggered ?? WhyNotRun };
         }
     }
 
@@ -219,7 +226,7 @@ public abstract class Sweep
     private protected RunRecord Kept(string trial) => _kept[trial].Record;
 
     /// <summary>Returns the result of each rule or activity.</summary>
-    private protected abstract IEnumerable<TestedItem> Items(Ledger ledger);
+    private protected abstract IEnumerable<SubjectStatus> Items(Ledger ledger);
 
     /// <summary>Builds the verdict, with a summary and one part for each row of the result table.</summary>
     private protected abstract Verdict Conclude(Ledger ledger);
@@ -345,12 +352,13 @@ public abstract class Sweep
             Warn = _trials == 0 && !known.IsMeasured ? Template.Warn : _ => { },
             Schedule = new LockstepSchedule(trial.Name, cluster => stepped = trial.Create(cluster, known))
             {
-                Started = () => ReportState(known.IsMeasured ? "running its first tests" : "calibrating"),
+                Started = ClusterStarted ?? (() => ReportState(known.IsMeasured ? "running its first tests" : "calibrating")),
                 Learned = trial.IsOnBaseline ? LearnBaseline : Learn,
                 CompletePlan = trial.CompletePlan,
             },
         };
         var result = await _admission.RunAsync(() => run.RunAsync(stop), TimedOutAtStart, Delete, stop);
+        ClusterEnded?.Invoke();
         if (Case is not null && result.Record.Verdict.Validity != Validity.Invalid)
             NodeData.Delete(result.Directory.Path, Template.Warn);
         lock (_gate)

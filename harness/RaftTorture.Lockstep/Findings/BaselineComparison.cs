@@ -2,135 +2,85 @@ using System.Collections.Immutable;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>Finds out whether the baseline has a failure of the search too, by replaying its test on both builds.</summary>
-/// <remarks>
-/// It needs no trigger, and comes before shrinking, which could turn a regression into an old bug with the same symptom. Most old bugs fail
-/// their first replay on the baseline. Otherwise the failure is reproduced on this build, and that test then runs on both in turn.
-/// </remarks>
-/// <param name="kind">See <see cref="BaselineResult.Kind"/>.</param>
-internal sealed class BaselineComparison(EpisodeFailure first, string kind)
+/// <summary>Runs the episodes of a failure on the builds that <see cref="Replays"/> asks for, and turns each run into results.</summary>
+/// <remarks>It comes before shrinking, which could turn a regression into an old bug with the same symptom.</remarks>
+internal sealed class BaselineComparison
 {
-    /// <summary>
-    /// A failure is a regression if two equal builds would be less likely than this to fail only on one side. A test that always fails then
-    /// needs four runs on each.
-    /// </summary>
-    private const double MaxChance = 0.02;
+    /// <summary>Looks for earlier episodes that the failure needs; null for the test of a reproducer. It never shrinks them.</summary>
+    private readonly FailureShrinker? _reproduction;
 
-    private const int MaxRuns = 12, FewRuns = 2;
+    private ImmutableArray<Episode> _onBaseline, _running;
+    private string? _build;
 
-    /// <summary>It only looks for a test that fails again, and never shrinks that.</summary>
-    private readonly FailureShrinker _reproduction = new(first, []);
+    public BaselineComparison(Reproducer test) => (Test, _onBaseline) = (test, test.ParseEpisodes());
 
-    private ImmutableArray<Episode> _onBaseline = first.Episodes[^1..];
-    private (int Runs, int Passes) _baseline;
-    private (int Runs, int Failures) _here;
-    private int _lastChances;
-    private string? _whyNoPass;
-    private BaselineResult? _result;
+    /// <summary>Compares a failure of the search, whose cluster may have run many episodes before it.</summary>
+    public BaselineComparison(EpisodeFailure failure) : this(failure.ToReproducer(failure.Episodes[^1..])) =>
+        _reproduction = new(failure, []);
+
+    /// <summary>The test that runs on both builds. Its id is the symptom.</summary>
+    public Reproducer Test { get; private set; }
+
+    public BaselineStatus Status { get; private set; } = BaselineStatus.Undecided;
 
     public bool IsRunning { get; private set; }
 
-    public bool IsDone => _result is not null;
-
-    public string Symptom => first.Symptom;
-
-    public int? SnapshotThreshold => first.SnapshotThreshold;
-
-    public bool WritesBack => first.WritesBack;
+    public bool IsDone { get; private set; }
 
     /// <summary>Whether the next trial runs on the baseline, or the one that is running does.</summary>
-    public bool IsOnBaseline => _baseline.Runs == 0 || (_reproduction.IsReproduced ? _baseline.Runs <= _here.Runs : _reproduction.IsDone);
+    public bool IsOnBaseline { get; private set; }
 
-    /// <summary>The result, or what can be said if the search ends now.</summary>
-    public BaselineResult Result => _result ?? (_reproduction is { IsReproduced: false, Attempts: >= FewRuns } ? NotReproduced()
-        : new(BaselineStatus.Undecided, "the time was up before its replays could show whether the baseline has it", kind));
+    private bool IsReproducing => !IsOnBaseline && _reproduction is { IsReproduced: false, IsDone: false };
+
+    /// <summary>Chooses the build of the next trial, or marks the comparison as done if it needs none.</summary>
+    /// <param name="hasRegression">Whether another failure with this symptom is a regression, so that the verdict is certain.</param>
+    public void PlanNext(Replays replays, bool hasRegression)
+    {
+        var hasRun = _build is not null && !_running.IsDefault;
+        (Status, _build) = (replays.Compare(Test.Test, Test.Id).Status, replays.NextBuild(Test.Test, Test.Id));
+        IsOnBaseline = _build == replays.Baseline;
+        IsDone = _build is null || (hasRegression && hasRun && !IsOnBaseline);
+        if (IsReproducing)
+            _reproduction!.PlanNext([]);
+    }
 
     /// <summary>Returns the episodes of the next trial.</summary>
     public ImmutableArray<Episode> Begin()
     {
         IsRunning = true;
-        if (IsOnBaseline)
-            return _reproduction.IsDone && _lastChances++ == 0 ? first.Episodes : _onBaseline;
-        if (_reproduction.IsReproduced)
-            return _reproduction.Reproducer;
-        _reproduction.PlanNext([]);
-        return _reproduction.BeginAttempt();
+        return _running = IsOnBaseline ? _onBaseline : IsReproducing ? _reproduction!.BeginAttempt() : Test.ParseEpisodes();
     }
 
     /// <summary>Ends a trial that has shown nothing, because the search is over.</summary>
     public void Cancel()
     {
         IsRunning = false;
-        _reproduction.CancelAttempt();
+        _reproduction?.CancelAttempt();
     }
 
     /// <param name="failures">The failures of the trial, with any symptom.</param>
     /// <param name="last">The outcome of its last episode; null if the trial failed, or ended earlier.</param>
-    /// <param name="hasRegression">Whether another failure with this symptom is a regression, so that the verdict is certain.</param>
-    public void End(IReadOnlyList<EpisodeFailure> failures, EpisodeOutcome? last, bool hasRegression)
+    public IEnumerable<TestResult> End(IReadOnlyList<EpisodeFailure> failures, EpisodeOutcome? last)
     {
         IsRunning = false;
-        var same = failures.FirstOrDefault(failure => failure.Symptom == Symptom);
-        if (IsOnBaseline && same is not null)
-            _result = BaselineResult.Open(kind);
-        else if (IsOnBaseline)
-            EndOnBaseline(failures, last);
-        else if (_reproduction.IsReproduced)
-            _here = (_here.Runs + 1, _here.Failures + (same is null ? 0 : 1));
-        else
-            EndReproduction(same, last);
-        _result ??= Decide(hasRegression);
-    }
+        var same = failures.FirstOrDefault(failure => Replays.IsSameFailure(failure.Symptom, Test.Id));
+        if (IsReproducing)
+            _reproduction!.EndAttempt(same, last);
 
-    private void EndOnBaseline(IReadOnlyList<EpisodeFailure> failures, EpisodeOutcome? last)
-    {
-        var hasPassed = last is { WhyNot: null };
-        _baseline = (_baseline.Runs + 1, _baseline.Passes + (hasPassed ? 1 : 0));
-        if (hasPassed)
-            return;
-        _whyNoPass = failures is [var other, ..] ? $"it fails there with {other.Symptom}" : last?.WhyNot ?? "its cluster did not work";
-
-        // The baseline may have other messages and fsyncs, so the same fault has another step number there.
-        if (last is not null && _onBaseline[^1].AtNearest(last.Steps) is { } moved)
-            _onBaseline = [.. _onBaseline[..^1], moved];
-    }
-
-    private void EndReproduction(EpisodeFailure? same, EpisodeOutcome? last)
-    {
-        _reproduction.EndAttempt(same, last);
-        if (!_reproduction.IsReproduced)
+        // A run of other episodes was chosen because it fails, so it is no fair sample. It only replaces the test.
+        if (!IsOnBaseline && !_running.Select(each => $"{each}").SequenceEqual(Test.Episodes))
         {
-            _reproduction.PlanNext([]);
-            return;
+            if (same is not null)
+                (Test, _onBaseline) = (same.ToReproducer(same.Episodes), same.Episodes);
+            return [];
         }
 
-        _here = _reproduction.Repeated;
-        if (!_reproduction.Reproducer.Select(each => $"{each}").SequenceEqual([$"{first.Episodes[^1]}"]))
-            (_onBaseline, _baseline) = (_reproduction.Reproducer, (0, 0));
+        // The baseline may have other messages and fsyncs, so the same fault has another step number there.
+        if (IsOnBaseline && last is { WhyNot: not null } && _onBaseline[^1].AtNearest(last.Steps) is { } moved)
+            _onBaseline = [.. _onBaseline[..^1], moved];
+        var failed = (same is null ? failures : [same]).Select(each => new TrialOutcome.Failed(each.Symptom, each.Observed.Harm));
+        var whyNoPass = failures.Count > 0 ? null : last is null ? "its cluster did not work" : last.WhyNot;
+        var results = TestResult.OfReplays(Test, passes: last is { WhyNot: null } && failures.Count == 0 ? 1 : 0, failed, whyNoPass);
+        return [.. results.Select(result => result with { Build = _build })];
     }
-
-    private BaselineResult? Decide(bool hasRegression)
-    {
-        if (!_reproduction.IsReproduced)
-            return _lastChances >= FewRuns ? NotReproduced() : null;
-        var counts =
-            $"its test failed in {_here.Failures} of {_here.Runs} replays on this build, and passed {_baseline.Passes} on the baseline";
-        if (ChanceOfEqualBuilds() < MaxChance)
-            return new(BaselineStatus.Regression, counts, kind);
-        if (hasRegression && _baseline.Runs >= FewRuns)
-            return new(BaselineStatus.Undecided, $"{counts}; a regression has the same symptom", kind);
-        if (_baseline is { Passes: 0, Runs: >= MaxRuns / 2 })
-            return new(BaselineStatus.Undecided, $"its test cannot pass on the baseline: {_whyNoPass}", kind);
-
-        // A test that keeps failing only here may be a regression, so other tests of the baseline must not excuse it.
-        return _here.Runs < MaxRuns ? null
-            : new(_here.Failures > 1 ? BaselineStatus.Undecided : BaselineStatus.NotReproduced, counts, kind);
-    }
-
-    /// <summary>The chance that all failures fall on this build if both builds fail equally often. This is Fisher's exact test.</summary>
-    private double ChanceOfEqualBuilds() => Enumerable.Range(0, _here.Failures)
-        .Aggregate(1.0, (chance, n) => chance * (_here.Runs - n) / (_here.Runs + _baseline.Passes - n));
-
-    private BaselineResult NotReproduced() => new(
-        BaselineStatus.NotReproduced, $"it did not reproduce in {_reproduction.Attempts} replays on this build, or on the baseline", kind);
 }

@@ -23,13 +23,13 @@ internal sealed class EpisodeReplay
     private bool _hasShifted;
 
     /// <param name="known">Findings that have the same episodes.</param>
-    public EpisodeReplay(IReadOnlyList<Replay> known)
+    public EpisodeReplay(IReadOnlyList<Reproducer> known)
     {
-        (Known, _episodes, _wanted) = (known, known[0].Episodes, known.Max(each => each.Passes));
+        (Known, _episodes, _wanted) = (known, known[0].ParseEpisodes(), known.Max(each => each.WantedPasses));
         _steps = new(_episodes, known.All(each => each.Steps.SequenceEqual(known[0].Steps)) ? known[0].Steps : [], _wanted);
     }
 
-    public IReadOnlyList<Replay> Known { get; }
+    public IReadOnlyList<Reproducer> Known { get; }
 
     /// <summary>The number of trials that it has begun.</summary>
     public int Trials { get; private set; }
@@ -40,12 +40,12 @@ internal sealed class EpisodeReplay
     private bool HasFailed => _failures.Exists(each => !each.IsMoved || Known.Any(known => IsSame(known, each.Finding.First)));
 
     /// <summary>Whether a failure has the symptom of a known finding.</summary>
-    public static bool IsSame(Replay known, EpisodeFailure failure) => (Triggers.ParseId(known.Id)?.Symptom ?? known.Id) == failure.Symptom;
+    public static bool IsSame(Reproducer known, EpisodeFailure failure) => Replays.IsSameFailure(known.Id, failure.Symptom);
 
-    /// <param name="elapsedShare">The share of the sweep's time limit that has passed.</param>
-    public bool WantsTrial(double elapsedShare)
+    /// <param name="mayRepeat">Whether there is time to repeat a pass. A saved reproducer is repeated anyway.</param>
+    public bool WantsTrial(bool mayRepeat)
     {
-        var wanted = Known.Any(each => elapsedShare <= each.RepeatShare) ? _wanted : 1;
+        var wanted = mayRepeat || Known.Any(each => each.IsSaved) ? _wanted : 1;
         return !HasFailed && (_steps.Waiting > 0 || (_missed < MaxMisses + _passed && _passed + _running < wanted));
     }
 
@@ -72,7 +72,7 @@ internal sealed class EpisodeReplay
         // A survey lacks a fault of the reproducer, so its failure is another bug, whatever the symptom.
         if (moved is not { IsSurvey: true })
             _failures.AddRange(failures.Select(finding => (finding, isMoved)));
-        _whyKilled = abilities is { WhyNoPowerCut: not null } ? Replay.WhyKillIsNotEnough(abilities) : _whyKilled;
+        _whyKilled = abilities is { WhyNoPowerCut: not null } ? Reproducer.WhyKillIsNotEnough(abilities) : _whyKilled;
         if (failures.Count > 0)
             return;
         var hasPassed = outcomes.Count == _episodes.Length && outcomes.All(outcome => outcome.WhyNot is null);
@@ -88,22 +88,16 @@ internal sealed class EpisodeReplay
             (_episodes, _missed, _hasShifted) = (shifted, 0, true);
     }
 
-    /// <summary>Returns a result for each finding. Passes count only when the other possible steps have been tried too.</summary>
-    public IEnumerable<ReplayResult> Results(Triage triage) =>
-        from known in Known
-        let same = _failures.Select(each => each.Finding).Where(finding => IsSame(known, finding.First)).ToList()
-        let whyNot = known.NeedsPowerCut && _whyKilled is not null ? _whyKilled : _passed > 0 ? _steps.WhyIncomplete : null
-        select new ReplayResult(known.Id, whyNot is null ? _passed : 0)
-        {
-            FailedAgainAs = same.Select(finding => triage.DoubtAbout(finding) ?? triage.IdOf(finding)).FirstOrDefault(),
-            OtherFailures =
-            [
-                .. _failures.Where(each => !each.IsMoved || Known.Any(other => IsSame(other, each.Finding.First)))
-                    .Select(each => each.Finding).Except(same).Select(finding => triage.DoubtAbout(finding) ?? triage.IdOf(finding))
-                    .Distinct(),
-            ],
-            WhyNotTriggered = whyNot ?? _whyNot,
-        };
+    /// <summary>Returns what the replays have shown. Passes show a fix only when the other possible steps have been tried too.</summary>
+    public IEnumerable<TestResult> Results(Triage triage)
+    {
+        var failures = _failures.Where(each => !each.IsMoved || Known.Any(known => IsSame(known, each.Finding.First)))
+            .Select(each => each.Finding)
+            .Select(finding => new TrialOutcome.Failed(triage.DoubtAbout(finding) ?? triage.IdOf(finding), finding.First.Observed.Harm));
+        var whyIncomplete = _passed > 0 && !HasFailed ? _steps.WhyIncomplete : null;
+        var whyNot = (Known[0].NeedsPowerCut ? _whyKilled : null) ?? whyIncomplete;
+        return TestResult.OfReplays(Known[0], whyNot is null ? _passed : 0, failures, whyNot ?? _whyNot);
+    }
 
     private void NoteNotTriggered(IReadOnlyList<EpisodeOutcome> outcomes)
     {

@@ -18,6 +18,15 @@ internal sealed record EpisodeFailure(ImmutableArray<Episode> Episodes, TrialFai
 
     /// <summary>The steps that each of the episodes has reached.</summary>
     public IReadOnlyList<IReadOnlyList<SeenStep>> Steps { get; init; } = [];
+
+    /// <summary>Creates the reproducer that runs these episodes with the settings of its trial.</summary>
+    public Reproducer ToReproducer(IEnumerable<Episode> episodes) => new(Symptom, Seed: 1)
+    {
+        Method = Method.Fuzz,
+        Episodes = [.. episodes.Select(episode => $"{episode}")],
+        SnapshotThreshold = SnapshotThreshold,
+        WritesBack = WritesBack,
+    };
 }
 
 /// <summary>Finds the trigger of one failure by replaying, shrinking and weakening it, each time on a new cluster.</summary>
@@ -64,7 +73,7 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
     /// <summary>Null unless the search has a baseline. Shrinking waits for its result.</summary>
     public BaselineComparison? Comparison { get; init; }
 
-    public bool IsRegression => Comparison is { IsDone: true, Result.Status: BaselineStatus.Regression };
+    public bool IsRegression => Comparison is { Status: BaselineStatus.Regression };
 
     /// <summary>The other failures of the test that failed.</summary>
     public List<FailureShrinker> Companions { get; } = [];

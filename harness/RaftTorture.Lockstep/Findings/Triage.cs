@@ -22,15 +22,13 @@ internal sealed class Triage
     /// <summary>Whether each failure is compared with an older build.</summary>
     public bool HasBaseline { get; init; }
 
-    /// <summary>The comparison with the baseline that gets the next trial; null if none is waiting.</summary>
-    public BaselineComparison? NextComparison =>
-        _all.Select(each => each.Comparison).FirstOrDefault(e => e is { IsDone: false, IsRunning: false });
-
     /// <summary>One shrinker for each failure.</summary>
     public IReadOnlyList<FailureShrinker> All => _all;
 
-    /// <summary>For each id, the failure that explains it best.</summary>
-    public IReadOnlyList<FailureShrinker> Findings => [.. BestOf(_all.Where(finding => DoubtAbout(finding) is null))];
+    /// <summary>
+    /// For each id, the failure that explains it best. With a baseline, one that may be a duplicate has a status of its own.
+    /// </summary>
+    public IReadOnlyList<FailureShrinker> Findings => [.. BestOf(_all.Where(finding => HasBaseline || DoubtAbout(finding) is null))];
 
     /// <summary>The failures whose trial directories may still be needed.</summary>
     public IEnumerable<FailureShrinker> Kept => BestOf(_all.Where(finding => finding.IsDone)).Concat(Unfinished);
@@ -68,16 +66,13 @@ internal sealed class Triage
     }
 
     /// <param name="known">The trigger, if the failure is the replay of an explained finding; otherwise null.</param>
-    public FailureShrinker Add(EpisodeFailure failure, TriggerEvidence? known = null)
+    /// <param name="comparison">Null unless the search has a baseline.</param>
+    public FailureShrinker Add(EpisodeFailure failure, TriggerEvidence? known = null, BaselineComparison? comparison = null)
     {
         // A crash without a message needs its trigger to tell it from other crashes, unless the target file expects all such crashes.
         var isNamedCrash =
             failure.Observed.Crash is not null && (!LoggedError.IsBareId(failure.Symptom) || _knownIds.Contains(failure.Symptom));
-        var finding = new FailureShrinker(failure, _passes)
-        {
-            IsNamedCrash = isNamedCrash,
-            Comparison = HasBaseline ? ComparisonOf(failure) : null,
-        };
+        var finding = new FailureShrinker(failure, _passes) { IsNamedCrash = isNamedCrash, Comparison = comparison };
         if (known is not null)
             finding.AssignTo(known);
         else if (finding.IsNamedCrash && !WantsExplanationOfCrash(failure.Symptom))
@@ -135,18 +130,9 @@ internal sealed class Triage
     private static bool MayBeSame(FailureShrinker one, FailureShrinker other) =>
         (one.Symptom, one.IsRegression) == (other.Symptom, other.IsRegression);
 
-    /// <summary>Crashes with the same message share a comparison, unless that has come to no result.</summary>
-    private BaselineComparison ComparisonOf(EpisodeFailure failure)
-    {
-        var isNamedCrash = LoggedError.IsSpecificId(failure.Symptom);
-        var earlier = isNamedCrash ? _all.FindLast(each => each.Symptom == failure.Symptom)?.Comparison : null;
-        return earlier is { IsDone: false } or { Result.Status: BaselineStatus.Open or BaselineStatus.Regression } ? earlier
-            : new(failure, BaselineResult.KindOf(failure.Symptom, failure.Episodes[^1].Activity.Name));
-    }
-
     private IEnumerable<FailureShrinker> BestOf(IEnumerable<FailureShrinker> findings) =>
         findings.GroupBy(IdOf).Select(same => same.MinBy(each =>
-            (!each.IsRegression, each.IsKnown, !each.Trigger.IsTested, each.Trigger.Classes.Count(), each.Failure.Episodes.Length))!);
+            (each.Comparison?.Status, each.IsKnown, !each.Trigger.IsTested, each.Trigger.Classes.Count(), each.Failure.Episodes.Length))!);
 
     /// <summary>
     /// Attributes a failure that never reproduced to a new finding whose trigger occurred in any episode of the same cluster. Expected

@@ -10,10 +10,11 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// <remarks>It keeps the files of the shortest trial of each finding, and of the trials that stay inconclusive.</remarks>
 /// <param name="addsNodes">False if the cluster has the same nodes whatever the episodes need.</param>
 /// <param name="knownIds">See <see cref="Triage.AddKnown"/>.</param>
-/// <param name="hasBaseline">Whether failures are compared with an older build before anything else.</param>
+/// <param name="replays">The known findings to replay. One that wants no pass is only compared with the baseline.</param>
+/// <param name="compared">What is known about an older build, with which failures are compared first; null for none.</param>
 internal sealed class FuzzSearch(
     Plan plan, EpisodeSearch episodes, bool addsNodes = true, IReadOnlyCollection<string>? knownIds = null,
-    IEnumerable<Replay>? replays = null, bool hasBaseline = false)
+    IEnumerable<Reproducer>? replays = null, Replays? compared = null)
     : TrialSearch
 {
     /// <summary>Makes some episodes include an automatic snapshot, in systems that take the threshold from the plan.</summary>
@@ -36,20 +37,27 @@ internal sealed class FuzzSearch(
 
     private readonly List<EpisodeReplay> _replays =
     [
-        .. (replays ?? []).GroupBy(each => (string.Join(';', each.Episodes), each.SnapshotThreshold, each.WritesBack))
-            .Select(same => new EpisodeReplay([.. same])),
+        .. (replays ?? []).Where(each => each.WantedPasses > 0).GroupBy(each => each.Test).Select(same => new EpisodeReplay([.. same])),
     ];
+
+    /// <summary>It begins with the known findings that have failed on this build before, and were not decided then.</summary>
+    private readonly List<BaselineComparison> _comparisons =
+        [.. (replays ?? []).Where(known => compared?.HasFailed(known) is true).Select(known => new BaselineComparison(known))];
 
     private readonly Dictionary<string, (string Trial, int Repeats)> _inconclusive = [];
     private readonly Queue<Episode> _repeats = new();
     private readonly HashSet<string> _stalls = [], _completed = [];
     private readonly ShrinkBudget _budget = new();
+    private Replays? _compared = compared;
     private int _trials;
     private bool _hasStayedInconclusive, _writesBack;
 
     public EpisodeSearch Episodes => episodes;
 
-    public Triage Triage { get; } = new(knownIds ?? []) { HasBaseline = hasBaseline };
+    public Triage Triage { get; } = new(knownIds ?? []) { HasBaseline = compared is not null };
+
+    /// <summary>The share of the time limit in which a replay that has passed is repeated.</summary>
+    public double RepeatShare { get; init; } = 1;
 
     /// <summary>The share of the time limit that is kept for repeating the last episodes, if they are inconclusive or fail.</summary>
     public double RetryShare { get; set => field = Math.Min(value, MaxReserveShare); }
@@ -70,7 +78,10 @@ internal sealed class FuzzSearch(
     public override IEnumerable<string> KeptTrials =>
         Triage.Kept.Select(finding => finding.Failure.Trial).Union(_inconclusive.Values.Take(MaxBacklog).Select(each => each.Trial));
 
-    public override IEnumerable<ReplayResult> ReplayResults => _replays.SelectMany(replay => replay.Results(Triage));
+    public override IEnumerable<TestResult> ReplayResults =>
+        _replays.SelectMany(replay => replay.Results(Triage)).Concat(_compared?.Current ?? []);
+
+    private bool HasBaseline => _compared is not null;
 
     /// <summary>Repeats the episodes that were inconclusive when the search was interrupted, so that a pass can resolve them.</summary>
     public void RepeatFirst(IEnumerable<string> inconclusive)
@@ -95,11 +106,11 @@ internal sealed class FuzzSearch(
     public override SweepTrial? Next(double elapsedShare)
     {
         _budget.AdvanceTo(elapsedShare);
-        if (Triage.NextComparison is { } comparison)
+        if (NextComparison() is { } comparison)
             return Compare(comparison);
         if (UrgentFailure() is { } urgent)
             return Shrink(urgent);
-        if (_replays.Where(each => each.WantsTrial(elapsedShare)).MinBy(each => (each.Trials, each.Cost)) is { } replay)
+        if (_replays.Where(each => each.WantsTrial(elapsedShare <= RepeatShare)).MinBy(each => (each.Trials, each.Cost)) is { } replay)
         {
             var (known, moved) = replay.Begin();
             var (threshold, writesBack) = (replay.Known[0].SnapshotThreshold, replay.Known[0].WritesBack);
@@ -119,7 +130,7 @@ internal sealed class FuzzSearch(
     /// whether each failure is an expected one. With costly starts, that could take all of the time.
     /// </summary>
     private bool LimitsShrinking => _replays is [] && Triage.UnfinishedCount <= MaxBacklog
-        && (hasBaseline || HasFailedElsewhere || Triage.HasNewFinding || (HasCostlyStarts && !plan.StopAtViolation));
+        && (HasBaseline || HasFailedElsewhere || Triage.HasNewFinding || (HasCostlyStarts && !plan.StopAtViolation));
 
     /// <summary>The failure that is shrunk before the search continues; null for none.</summary>
     private FailureShrinker? UrgentFailure() =>
@@ -129,23 +140,53 @@ internal sealed class FuzzSearch(
     /// The first regression of a kind is always shrunk at once. The bugs of the baseline get only the share of duplicates.
     /// </summary>
     private bool Allows(FailureShrinker next) => Triage.DoubtAbout(next) is var doubt && ((next.IsRegression && doubt is null)
-        || _budget.Allows(mayBeDuplicate: doubt is not null || hasBaseline, HasCostlyStarts));
+        || _budget.Allows(mayBeDuplicate: doubt is not null || HasBaseline, HasCostlyStarts));
+
+    /// <summary>Returns the comparison with the baseline that gets the next trial; null if none is waiting.</summary>
+    private BaselineComparison? NextComparison()
+    {
+        _comparisons.Where(each => each is { IsDone: false, IsRunning: false }).ToList().ForEach(PlanNext);
+        return _comparisons.Find(each => each is { IsDone: false, IsRunning: false });
+    }
+
+    private void PlanNext(BaselineComparison comparison)
+    {
+        var hasRegression = Triage.All.Any(each => each.IsRegression && Replays.IsSameFailure(each.Symptom, comparison.Test.Id));
+        comparison.PlanNext(_compared!, hasRegression);
+        if (comparison.IsDone)
+            Triage.Update();
+    }
+
+    /// <summary>The failures of one test share its comparison, so that no two run it at once.</summary>
+    /// <returns>Null without a baseline.</returns>
+    private BaselineComparison? ComparisonOf(EpisodeFailure failure)
+    {
+        if (!HasBaseline)
+            return null;
+        var comparison = replays is null ? new(failure) : new BaselineComparison(failure.ToReproducer(failure.Episodes));
+        var test = comparison.Test.Test;
+        if (_comparisons.Find(each => each.Test.Test == test && Replays.IsSameFailure(each.Test.Id, failure.Symptom)) is { } earlier)
+            return earlier;
+        _comparisons.Add(comparison);
+        return comparison;
+    }
 
     private SweepTrial Compare(BaselineComparison comparison)
     {
-        var (isOnBaseline, attempt) = (comparison.IsOnBaseline, new EpisodeBatch(comparison.Begin()));
-        var purpose = isOnBaseline ? "baseline" : "again";
-        return Create(purpose, attempt, End, comparison.WritesBack, comparison.SnapshotThreshold, isOnBaseline: isOnBaseline);
+        var (isOnBaseline, attempt, test) = (comparison.IsOnBaseline, new EpisodeBatch(comparison.Begin()), comparison.Test);
+        return Create(
+            isOnBaseline ? "baseline" : "again", attempt, End, test.WritesBack, test.SnapshotThreshold, isOnBaseline: isOnBaseline);
 
         void End(EndedTrial ended)
         {
-            var hasRegression = Triage.All.Any(each => each.IsRegression && each.Symptom == comparison.Symptom);
             if (ended is { IsCutShort: true, Failures: [] })
                 comparison.Cancel();
             else
-                comparison.End(ended.Failures, ended.Outcomes.ElementAtOrDefault(attempt.Episodes.Length - 1), hasRegression);
-            Triage.Update();
-            Record(ended.Failures.Where(failure => !isOnBaseline && failure.Symptom != comparison.Symptom));
+                _compared = _compared!.With(comparison.End(ended.Failures, ended.Outcomes.ElementAtOrDefault(attempt.Episodes.Length - 1)));
+            PlanNext(comparison);
+            var isRecorded = Triage.All.Any(each => each.Comparison == comparison);
+            if (!isOnBaseline)
+                Record(ended.Failures.Where(failure => !isRecorded || !Replays.IsSameFailure(failure.Symptom, test.Id)));
         }
     }
 
@@ -188,16 +229,16 @@ internal sealed class FuzzSearch(
     /// <summary>Whether another episode may begin. Otherwise its cluster makes room for shrinking.</summary>
     private bool MaySearch(double elapsedShare)
     {
-        var seconds = hasBaseline && Triage.All.Count > 0 ? BaselineReserveSeconds : Triage.HasTriggers ? ReserveSeconds : 0;
+        var seconds = HasBaseline && Triage.All.Count > 0 ? BaselineReserveSeconds : Triage.HasTriggers ? ReserveSeconds : 0;
         var comparisonShare = Math.Min(seconds / plan.TimeLimitSeconds, MaxReserveShare);
         IsOutOfTime |= Math.Max(comparisonShare, RetryShare) is > 0 and var reserve && elapsedShare > 1 - reserve;
         _budget.AdvanceTo(elapsedShare);
         episodes.SearchedShare = _budget.Searched;
-        var mustShrink = Triage.NextComparison is not null || (LimitsShrinking ? UrgentFailure() is not null : Triage.HasBacklog);
-        return !IsOutOfTime && !mustShrink && !(plan.StopAtViolation && Triage.All.Any(each => each.IsRegression || !hasBaseline));
+        var mustShrink = NextComparison() is not null || (LimitsShrinking ? UrgentFailure() is not null : Triage.HasBacklog);
+        return !IsOutOfTime && !mustShrink && !(plan.StopAtViolation && Triage.All.Any(each => each.IsRegression || !HasBaseline));
     }
 
-    private TestResult EntryOf(TestResult entry, FailureShrinker failure) => !hasBaseline && Triage.DoubtAbout(failure) is { } other
+    private TestResult EntryOf(TestResult entry, FailureShrinker failure) => !HasBaseline && Triage.DoubtAbout(failure) is { } other
         ? entry with
         {
             Outcome = new TrialOutcome.Inconclusive(
@@ -206,7 +247,8 @@ internal sealed class FuzzSearch(
         }
         : entry with
         {
-            Outcome = new TrialOutcome.Failed(Triage.IdOf(failure), failure.First.Observed.Harm) { Baseline = failure.Comparison?.Result },
+            Outcome = new TrialOutcome.Failed(Triage.IdOf(failure), failure.First.Observed.Harm),
+            Test = failure.Comparison?.Test.Test,
         };
 
     private SweepTrial Create(
@@ -315,7 +357,8 @@ internal sealed class FuzzSearch(
     {
         if (moved is not null && ended is { IsCutShort: true, Failures: [] })
             return; // The test stays pending, so the passes do not count without it.
-        var explained = replay.Known.Where(known => known.Trigger is not null && moved is not { IsSurvey: true });
+        var explained =
+            replay.Known.Where(known => (known.IsSaved || known.Trigger is { IsTested: true }) && moved is not { IsSurvey: true });
         var findings = Record(ended.Failures, failure => explained.FirstOrDefault(known => EpisodeReplay.IsSame(known, failure))?.Trigger);
         replay.End(moved, ended.Outcomes, findings, ended.Abilities);
         if (moved is not null || ended.Outcomes is not [.., var last] || !(last.IsInconclusive || last.WhyNot is null))
@@ -330,7 +373,7 @@ internal sealed class FuzzSearch(
     /// <param name="triggerOf">Returns the trigger of a failure that is the replay of an explained finding, and otherwise null.</param>
     private List<FailureShrinker> Record(IEnumerable<EpisodeFailure> failures, Func<EpisodeFailure, TriggerEvidence?>? triggerOf = null)
     {
-        var findings = failures.Select(failure => Triage.Add(failure, triggerOf?.Invoke(failure))).ToList();
+        var findings = failures.Select(failure => Triage.Add(failure, triggerOf?.Invoke(failure), ComparisonOf(failure))).ToList();
         foreach (var finding in findings)
         {
             finding.Companions.AddRange(findings.Except([finding]));

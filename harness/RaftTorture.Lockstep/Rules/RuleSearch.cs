@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
@@ -10,7 +11,7 @@ namespace RaftTorture.Lockstep;
 /// reproduce there, it is reported together with the tests that preceded it.
 /// </remarks>
 /// <param name="replays">Known findings of these rules.</param>
-internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnlyList<Replay>? replays = null) : TrialSearch
+internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnlyList<Reproducer>? replays = null) : TrialSearch
 {
     /// <summary>A pass counts only when its cluster has stopped and the logs are checked, so a cluster must not live too long.</summary>
     private const int MaxTestsPerCluster = 8;
@@ -52,10 +53,10 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         .. _entries.Select(each => each.Failure is { } failure ? each.Entry with { Outcome = OutcomeOf(failure) } : each.Entry),
     ]);
 
-    /// <summary>Each different failure of each rule, and each different crash once.</summary>
+    /// <summary>Each different failure of each rule, and each crash with a message once.</summary>
     public IEnumerable<RuleFailure> Failures => Recorded.Select(Blame)
         .OrderBy(each => each.Failure.Crash is not null || each.Trial != ExplainingTrial(each.Rule))
-        .DistinctBy(each => (each.Failure.Crash is null ? each.Rule : null, each.Failure.Id));
+        .DistinctBy(each => (LoggedError.IsSpecificId(each.Failure.Id) ? null : each.Rule, each.Failure.Id));
 
     public override bool HasFinding =>
         Failures.Any(each => (each.Failure.Crash is not null || each.After is not []) && IsSettled(each))
@@ -63,18 +64,14 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
 
     public override IEnumerable<string> KeptTrials => _explaining.Values.Union(Failures.Select(each => each.Trial));
 
-    public override IEnumerable<ReplayResult> ReplayResults =>
-        from known in replays ?? []
-        let tally = Tallies.First(each => each.Rule == known.Rule)
-        let failures = Recorded.Where(each => each.Rule == known.Rule).Select(Blame)
-        let same = failures.Select(each => each.Failure.Id).Where(id => id == known.Id)
-        let whyKilled = known.NeedsPowerCut ? _whyKilled.GetValueOrDefault(tally.Rule) : null
-        select new ReplayResult(known.Id, whyKilled is null ? tally.PassesOf(known.Trial) : 0)
-        {
-            FailedAgainAs = same.FirstOrDefault(),
-            OtherFailures = [.. failures.Select(each => each.Failure.Id).Except(same)],
-            WhyNotTriggered = whyKilled ?? (tally.OutcomeOf(known.Trial) is { State: < RuleState.Held } outcome ? outcome.Why : null),
-        };
+    public override IEnumerable<TestResult> ReplayResults => (replays ?? []).GroupBy(known => known.Test).SelectMany(same =>
+    {
+        var (known, tally) = (same.First(), TallyOf(same.First().Rule!));
+        var failures = Recorded.Where(each => each.Rule == known.Rule).Select(OutcomeOf);
+        var whyKilled = same.Any(each => each.NeedsPowerCut) ? _whyKilled.GetValueOrDefault(tally.Rule) : null;
+        var whyNotSetUp = tally.OutcomeOf(known.Trial) is { State: < RuleState.Held } outcome ? outcome.Why : null;
+        return TestResult.OfReplays(known, whyKilled is null ? tally.PassesOf(known.Trial) : 0, failures, whyKilled ?? whyNotSetUp);
+    });
 
     /// <summary>The trial that failed, or the last one that was not set up; null if there is none.</summary>
     public string? ExplainingTrial(Rule rule) => UnconfirmedFailureOf(TallyOf(rule))?.Trial ?? _explaining.GetValueOrDefault(rule);
@@ -84,7 +81,7 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         ? new(RuleState.FailedEarlier, $"{each.Failure.Part!.Summary} (on a cluster that had run {string.Join(", ", each.After)})")
         : tally.Outcome;
 
-    /// <summary>Takes over the passes of an earlier sweep of the same validation.</summary>
+    /// <summary>Skips the cases that an earlier sweep of the same validation has decided. Their entries have the count 0.</summary>
     public void NotePassedEarlier(IEnumerable<TestResult> passes)
     {
         foreach (var pass in passes)
@@ -92,7 +89,7 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
             if (Tallies.FirstOrDefault(each => each.Rule.Name == pass.Subject) is not { } tally)
                 continue;
             tally.NotePassedEarlier(pass.Trial);
-            _entries.Add((pass with { Count = 0 }, null));
+            _entries.Add((new(pass.Subject, new TrialOutcome.Passed()) { Trial = pass.Trial, Count = 0 }, null));
         }
     }
 
@@ -127,7 +124,7 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         {
             Rules = [rule.Name],
             Trial = choice.Number,
-            AfterRules = replayed?.AfterRules,
+            AfterRules = replayed is null ? null : [.. replayed.AfterRules],
             Nodes = [.. plan.Nodes.Take(rule.NodeCount)],
             SnapshotThreshold = rule.NeedsSnapshots ? Math.Min(plan.SnapshotThreshold, SnapshotThreshold) : plan.SnapshotThreshold,
             Ext4Defaults = plan.Ext4Defaults || choice.HasExt4Defaults,
@@ -253,12 +250,12 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         return $"{outcome.State} at {earlier.EndNs / 1e9:0.0} s, {outcome.Why}";
     }
 
-    private static RuleTally CreateTally(Rule rule, Plan plan, int rules, IEnumerable<Replay> replays)
+    private static RuleTally CreateTally(Rule rule, Plan plan, int rules, IEnumerable<Reproducer> replays)
     {
         var hasRivals = rules * MaxShareOfRule > 1;
         var tally = new RuleTally(rule) { MaxSeconds = hasRivals ? MaxShareOfRule * plan.TimeLimitSeconds : double.PositiveInfinity };
         foreach (var known in replays.Where(each => each.Rule == rule))
-            tally.WantPasses(known.Trial, known.Passes);
+            tally.WantPasses(known.Trial, known.WantedPasses);
         return tally;
     }
 
@@ -321,7 +318,7 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
             : [outcome.IsInconclusive ? new TrialOutcome.Inconclusive(outcome.Why) : new TrialOutcome.NotTriggered(outcome.Why)];
         Record(test, others.Concat(trial?.CheckOutcomes ?? []));
         if (trial?.Conductor is { Processes.CutsPower: false } killing)
-            _whyKilled[rule] = Replay.WhyKillIsNotEnough(killing.Abilities);
+            _whyKilled[rule] = Reproducer.WhyKillIsNotEnough(killing.Abilities);
         if (!(isCutShort && tally.HasOutcomeOf(choice)) && tally.Add(choice, outcome, crashes) && !outcome.HasCrashed)
             _explaining[rule] = name;
         else if (tally.Outcome?.State is RuleState.Held or RuleState.Untestable)

@@ -1,6 +1,7 @@
 using System.Text;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Plans;
@@ -15,34 +16,38 @@ public static class CampaignFiles
     /// <summary>The folder for the plan files of shrunk runs.</summary>
     public const string Stories = "stories";
 
+    /// <summary>The folder of a validation that has the reproducers of its findings.</summary>
+    public const string Reproducers = "reproducers";
+
     /// <summary>All names that <see cref="Of"/> may return, except for those in <see cref="Stories"/>.</summary>
     public static IReadOnlyList<string> Names =>
-        [CampaignPage.FileName, "junit.xml", "results.sarif", FindingLife.FileName, RunExports.Summary, Results];
+        [CampaignPage.FileName, "junit.xml", "results.sarif", FindingLives.FileName, RunExports.Summary, Results];
 
     /// <summary>Returns each file's name and text. <c>results.json</c> comes last, because it marks the campaign as finished.</summary>
-    /// <param name="trend">The campaigns of its trend file, up to this one; empty if it has none.</param>
+    /// <param name="trend">Its trend as it was after this campaign; empty if it has none.</param>
     /// <param name="loadTest">See <see cref="CampaignPage.Render"/>.</param>
-    /// <param name="retestFlags">The flags with which <c>retest</c> finds the trend file.</param>
     public static IEnumerable<(string Name, string Text)> Of(
-        CampaignSummary outcome, IReadOnlyList<TrendPoint> trend, Func<string, RunRecord?>? loadTest = null,
-        IReadOnlyList<string>? retestFlags = null)
+        CampaignSummary outcome, Trend trend, Func<string, RunRecord?>? loadTest = null,
+        CommandContext? commands = null)
     {
-        var news = outcome is ValidationSummary validation ? new ValidationNews(validation, trend, retestFlags) : null;
+        var news = outcome is ValidationSummary validation ? new ValidationNews(validation, trend, commands) : null;
         yield return (CampaignPage.FileName, news is null ? CampaignPage.Render(outcome, trend) : ValidationPage.Render(news, loadTest));
         if (outcome is { IsComplete: false } and not ValidationSummary)
             yield break;
-        var (trials, lives) = (CampaignTrials.Of(outcome, trend), FindingLife.Of(trend));
+        var (trials, lives) = (CampaignTrials.Of(outcome, trend, commands), trend.Findings);
         foreach (var finding in outcome.Findings.Where(finding => finding.Shrunk is not null))
             yield return (ShrunkPlanOf(finding), finding.Shrunk!.Plan);
         var changes = news?.Changes.Select(change => KeyValuePair.Create(change.Status, change.Text));
         yield return ("junit.xml", JUnitXml.Render(outcome.Plan.Name, trials, changes ?? []));
         yield return ("results.sarif", SarifLog.Render(trials, outcome.Plan.Systems));
         if (lives.Count > 0)
-            yield return (FindingLife.FileName, FindingLife.Json(lives));
+            yield return (FindingLives.FileName, FindingLives.Json(lives));
         yield return (RunExports.Summary, news is not null ? ValidationText.Markdown(news) : CampaignMarkdown.Render(outcome, lives));
         if (outcome.IsComplete)
-            yield return (Results, CampaignJson.Render(outcome));
+            yield return (Results, CampaignJson.Render(outcome, news));
     }
+
+    public static string PathOf(Reproducer test) => $"{Reproducers}/{test.FileName}";
 
     internal static string ShrunkPlanOf(Finding finding) => $"{Stories}/{finding.FileName}.yaml";
 }
@@ -59,12 +64,12 @@ public static class CampaignMarkdown
             .Append($"{(outcome.Validity == Validity.Valid ? "" : "### ")}{VerdictWords.Symbol(outcome.Validity)} {VerdictWords.Word(outcome.Validity)}: {MarkdownText.Of(outcome.Plan.Name)}")
             .Append($"{(outcome.Validity == Validity.Valid ? ": " : "\n\n")}{MarkdownText.Of(outcome.Summary)}\n");
         if (outcome.Validity == Validity.Valid)
-            return text.Append(FindingLife.Markdown(lives)).ToString();
+            return text.Append(FindingLives.Markdown(lives)).ToString();
         text.Append('\n')
             .AppendJoin("", outcome.Reservations.Select(reservation => $"- {MarkdownText.Of(reservation)}\n"))
             .Append("\n| system | runs | valid | invalid | unknown | harness failures | first found |\n|---|---|---|---|---|---|---|\n")
             .AppendJoin("", outcome.Systems.Select(Row))
-            .Append(FindingLife.Markdown(lives));
+            .Append(FindingLives.Markdown(lives));
         foreach (var finding in outcome.Findings.Where(finding => !finding.IsControl))
         {
             text.Append($"\n#### {MarkdownText.Of($"{finding.SystemName}: {finding.Id}")}\n\n")
@@ -84,8 +89,8 @@ public static class CampaignMarkdown
 public static class CampaignTrials
 {
     /// <inheritdoc cref="CampaignFiles.Of" path="/param[@name='trend']"/>
-    public static IReadOnlyList<Trial> Of(CampaignSummary outcome, IReadOnlyList<TrendPoint> trend) =>
-        outcome is ValidationSummary all ? ValidationText.TestCases(new(all, trend)) :
+    public static IReadOnlyList<Trial> Of(CampaignSummary outcome, Trend trend, CommandContext? commands = null) =>
+        outcome is ValidationSummary all ? ValidationText.TestCases(new(all, trend, commands)) :
     [
         .. outcome.Systems.Select(system => OfSystem(system, outcome)),
         .. outcome.Findings.Where(finding => !finding.IsControl).Select(finding => OfFinding(finding, outcome)),

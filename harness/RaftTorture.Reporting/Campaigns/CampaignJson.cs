@@ -19,15 +19,16 @@ public static class CampaignJson
         Converters = { new JsonStringEnumConverter(JsonNamingPolicy.KebabCaseLower) },
     };
 
-    public static string Render(CampaignSummary outcome)
+    /// <param name="news">Supplies the commands of a validation; otherwise null.</param>
+    public static string Render(CampaignSummary outcome, ValidationNews? news = null)
     {
         var validation = outcome as ValidationSummary;
-        var retests = validation?.Retests.Select(each => new RetestEntry(each.Finding.Signature, each.Status, each.Evidence)).ToArray();
+        var retests = validation?.Retests.Select(each => new RetestEntry(each.Finding.Id, each.Status, each.Evidence)).ToArray();
         var document = new Document(
             outcome.Plan.Name, outcome.Validity, outcome.Summary, [.. outcome.Reservations],
             [.. outcome.Systems.Select(e =>
                 new SystemEntry(e.World, e.System, e.IsControl, e.Asked, e.Played, e.Valid, e.Invalid, e.Unknown, e.HarnessFailures))],
-            [.. outcome.Findings.Select(finding => EntryOf(finding, isValidation: validation is not null))],
+            [.. outcome.Findings.Select(finding => EntryOf(finding, validation is not null, news?.CommandOf(finding)))],
             validation is null ? null : [.. ValidationText.Tested(validation.Coverage).Select(e => $"{e.Method.Word()}: {e.Text}")],
             validation?.Gaps.Select(gap => new GapEntry(gap.Title, gap.Gain, gap.Names)).ToArray(),
             retests is [] ? null : retests,
@@ -46,11 +47,11 @@ public static class CampaignJson
         validation.Coverage.Classes.Earlier,
         validation.Coverage.Classes.NotTriggered,
         validation.Coverage.Operations.Count(operation => operation.Validity != Validity.Unknown),
-        [.. validation.Ledger.Warnings.Select(warning => warning.Check).Distinct()],
+        [.. validation.Results.Combined.Warnings.Select(warning => warning.Check).Distinct()],
         validation.Coverage.KnownBugs.All,
         validation.Coverage.KnownBugs.Passed);
 
-    private static MistakeEntry EntryOf(Finding finding, bool isValidation) => new(
+    private static MistakeEntry EntryOf(Finding finding, bool isValidation, string? command) => new(
         finding.Case.World,
         finding.Case.System,
         finding.Example.Id,
@@ -64,7 +65,7 @@ public static class CampaignJson
         finding.Shrunk?.IsSmallest,
         finding.Shrunk?.Rate?.ToString(),
         finding.Cause,
-        isValidation ? FindingText.CommandOf(finding) : null,
+        command,
         isValidation ? finding.Harm : null,
         finding.Expected,
         finding.GroupedUnder,

@@ -11,13 +11,14 @@ public static class CampaignPage
 {
     public const string FileName = "report.html";
 
-    /// <param name="trend">The campaigns of its trend file, up to this one; empty if it has none.</param>
+    /// <param name="trend">Its trend as it was after this campaign; empty if it has none.</param>
     /// <param name="loadTest">Reads a test from its directory within the campaign, for its diagram. It returns null if it cannot.</param>
-    public static string Render(CampaignSummary outcome, IReadOnlyList<TrendPoint> trend, Func<string, RunRecord?>? loadTest = null)
+    /// <param name="directory">That of the campaign, as the user can type it; null in a unit test.</param>
+    public static string Render(CampaignSummary outcome, Trend trend, Func<string, RunRecord?>? loadTest = null, string? directory = null)
     {
         if (outcome is ValidationSummary validation)
-            return ValidationPage.Render(new(validation, trend), loadTest);
-        var lives = FindingLife.Of(trend);
+            return ValidationPage.Render(new(validation, trend, directory is null ? null : new(directory, [])), loadTest);
+        var lives = trend.Findings;
         var findings = FindingsSection.Render(outcome, lives);
         (string, string)[] links = [("#findings", "Findings"), ("#tested", "What was tested"), ("#trend", "Trend")];
         return PageTemplate.Overview(
@@ -25,10 +26,10 @@ public static class CampaignPage
             links.Skip(findings == Html.Empty ? 1 : 0),
             Html.Concat(
             [
-                Header(outcome, Changes(FindingsSection.Current(outcome, lives)), trend),
+                Header(outcome, Changes(FindingsSection.Current(outcome, lives)), trend.Nights),
                 findings,
                 TestedSection.Render(outcome),
-                TrendSection.Render(trend, lives),
+                TrendSection.Render(trend.Nights, lives),
             ]));
     }
 

@@ -1,5 +1,6 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Markup;
 
@@ -11,10 +12,10 @@ internal sealed class CoveragePicture(ValidationNews news)
     /// <summary>The row of an activity as a whole. It also has the failures that need no fault.</summary>
     private const string AnyFault = "any";
 
-    private const int MaxNights = 30, CurveWidth = 360, CurveHeight = 64, CurveMargin = 4;
+    private const int CurveWidth = 360, CurveHeight = 64, CurveMargin = 4;
 
     private readonly ValidationSummary _outcome = news.Outcome;
-    private readonly HashSet<string> _passedEarlier = [.. news.Trend.SkipLast(1).SelectMany(night => night.PassedTests ?? [])];
+    private readonly HashSet<string> _passedEarlier = [.. news.Nights.SkipLast(1).SelectMany(night => night.PassedTests ?? [])];
 
     internal enum State
     {
@@ -52,7 +53,7 @@ internal sealed class CoveragePicture(ValidationNews news)
     }
 
     /// <summary>Returns the cells of an activity by their kind of fault. A kind that it cannot have is missing.</summary>
-    internal Dictionary<string, Cell> CellsOf(TestedItem activity)
+    internal Dictionary<string, Cell> CellsOf(SubjectStatus activity)
     {
         var cells = _outcome.Coverage.FaultClasses.ByFault(activity.Name).ToDictionary(each => each.Fault, each => new Cell(
             activity.Name, each.Classes.Covered > 0 ? State.Passed : each.Classes.Earlier > 0 ? State.Earlier : State.Untested,
@@ -80,7 +81,7 @@ internal sealed class CoveragePicture(ValidationNews news)
         where each.Case.Method == method && each.Seen.Where.Split(':', ' ')[0] == test
         select (finding, each.Seen.Where);
 
-    private Cell Whole(TestedItem item, Method method) => FailuresOf(item.Name, method).FirstOrDefault() is ({ } finding, _)
+    private Cell Whole(SubjectStatus item, Method method) => FailuresOf(item.Name, method).FirstOrDefault() is ({ } finding, _)
         ? Failure(item.Name, finding)
         : new(
             item.Name,
@@ -89,7 +90,7 @@ internal sealed class CoveragePicture(ValidationNews news)
             $"{item.Name}: {item.Why}", $"#{AnchorOf(item.Name)}");
 
     /// <summary>The activities are the columns, so that all fit on a screen. A phone scrolls them.</summary>
-    private Html Grid(IReadOnlyList<TestedItem> activities)
+    private Html Grid(IReadOnlyList<SubjectStatus> activities)
     {
         var order = Activity.All.Select(activity => activity.Id).ToList();
         var columns = activities.OrderBy(item => order.IndexOf(item.Name)).Select(item => (item.Name, Cells: CellsOf(item))).ToList();
@@ -114,9 +115,8 @@ internal sealed class CoveragePicture(ValidationNews news)
     /// <summary>The fault classes that were known after each validation, and those that some validation had covered by then.</summary>
     private Html Curve()
     {
-        var nights = news.Trend.Where(night => night.ClassAges is not null && night.Name == _outcome.Plan.Name).TakeLast(MaxNights)
-            .Select(night => (night.Time, Ages: night.ClassAges!.Values.SelectMany(classes => classes.Values).ToList()))
-            .Select(night => (night.Time, Known: night.Ages.Count, Covered: night.Ages.Count(age => age > 0))).ToList();
+        var nights = news.Nights.Where(night => night.KnownClasses > 0 && night.Name == _outcome.Plan.Name).TakeLast(Trend.DetailedNights)
+            .Select(night => (night.Time, Known: night.KnownClasses, Covered: night.CoveredClasses)).ToList();
         if (nights.Count < 2)
             return Html.Empty;
         const string legend = "The dashed line is the number of known classes.";

@@ -1,5 +1,6 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Findings;
 using RaftTorture.Reporting.Markup;
 
@@ -43,10 +44,10 @@ internal static class EntryText
     }
 
     /// <summary>The timeline, the notes and the command of a finding as plain text.</summary>
-    public static string Details(Finding finding) => string.Join('\n', [
+    public static string Details(Finding finding, ValidationNews news) => string.Join('\n', [
         .. finding.Example.Story.Select((sentence, n) => $"{n + 1}. {sentence}"),
         "", .. Notes(finding).Select(note => $"{note.Name}: {note.Text}"), $"seen by: {Places(finding)}",
-        $"repeat: {FindingText.PortableCommandOf(finding)}",
+        $"repeat: {news.CommandOf(finding)}",
     ]);
 
     /// <summary>Describes a secondary finding of an entry in one paragraph. Its grouping is a guess, and is marked as one.</summary>
@@ -61,14 +62,14 @@ internal static class EntryText
         {
             var retest = news.RetestCommand(first);
             if (!first.IsBlamed)
-                return ("To see whether the undecided failure reproduces, run:", retest ?? FindingText.PortableCommandOf(first));
+                return ("To compare the undecided failure with the baseline, run:", news.CompareCommand(first));
 
             // The time was up before the first replay or during shrinking. A retest has enough time to finish them.
             if (!outcome.IsRetest && retest is not null && first.Case.Method == Method.Fuzz
                 && first.Example is { Trigger.IsTested: false, Rate: null or { Failed: > 0 } })
                 return ("The first finding is not fully shrunk. To finish that and confirm its trigger, run:", retest);
             var name = outcome.IsRetest ? first.Id : outcome.Entries.Count > 1 ? "finding 1 first" : "this finding";
-            return retest is null ? ($"Fix {name}. To reproduce it, run:", FindingText.PortableCommandOf(first))
+            return retest is null ? ($"Fix {name}. To reproduce it, run:", news.CommandOf(first))
                 : ($"Fix {name}. Then check the fix with:", retest);
         }
 

@@ -52,15 +52,9 @@ public static class FindingText
     /// </summary>
     public static string CommandOf(Finding finding, string? directory = null) =>
         finding.Shrunk is { } story ? $"raft-torture {Runner(story)} {In(CampaignFiles.ShrunkPlanOf(finding), directory)}"
-        : finding.Case.Method is not null ? finding.Example.Repeat
         : finding.Directory is { } run ? In($"{run}/{RunExports.Script}", directory)
         : $"raft-torture shrink {finding.Case.Seed}"
             + (finding.Case.System == Plan.ReferenceSystem ? "" : $" --mutant {finding.Case.System}");
-
-    /// <summary>Returns that command for a reader of a validation, who may be on another machine and need not be root.</summary>
-    public static string PortableCommandOf(Finding finding, string? directory = null) =>
-        finding is { Shrunk: null, Example.PortableRepeat: { } command } ? command
-        : RepeatCommand.WithRoot(CommandOf(finding, directory), finding.Example.NeedsRoot);
 
     private static string Runner(ShrunkFailure story) =>
         story.Rate is null ? "replay" : string.Join(' ', ["run", .. story.Flags.Select(RepeatCommand.Quoted), "--plan"]);

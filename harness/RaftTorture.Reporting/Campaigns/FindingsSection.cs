@@ -46,7 +46,7 @@ internal static class FindingsSection
     private static Html RenderFinding(CampaignSummary outcome, Finding bug, FindingLife? life) => Html.Of(
         $"""
         <article class="finding">
-          <h3>{(life is null ? Html.Empty : Status(life))} {FindingLife.TitleOf(bug.Id)} <small>{bug.SystemName}</small></h3>
+          <h3>{(life is null ? Html.Empty : Status(life))} {FindingLives.TitleOf(bug.Id)} <small>{bug.SystemName}</small></h3>
           <p>{Sentence(bug)}</p>
           <table class="pairs"><tbody>
             {Facts(outcome, bug, life).Select(fact => Html.Of($"<tr><th>{fact.Name}</th><td>{fact.Value}</td></tr>"))}
@@ -72,7 +72,7 @@ internal static class FindingsSection
         }
 
         yield return ("rate", Html.Of($"{FindingText.Rate(bug, outcome)}"));
-        var (first, others) = (bug.Case, bug.AlsoSeenAs.Select(same => FindingLife.TitleOf(same.Key)));
+        var (first, others) = (bug.Case, bug.AlsoSeenAs.Select(same => FindingLives.TitleOf(same.Key)));
         if (others.Any())
             yield return ("also seen as", Html.Of($"{string.Join(", ", others)}"));
         if (life is { Campaigns: > 1 })
@@ -101,7 +101,7 @@ internal static class FindingsSection
     private static Html NotFound(FindingLife life) => Html.Of(
         $"""
         <article class="finding">
-          <h3>{Status(life)} {FindingLife.TitleOf(life.Signature)} <small>{life.System}</small></h3>
+          <h3>{Status(life)} {FindingLives.TitleOf(life.Signature)} <small>{life.System}</small></h3>
           <p>Last seen {life.LastSeen:yyyy-MM-dd}. No run of this campaign showed it, and it {life.ReplayWords}.</p>
         </article>
 

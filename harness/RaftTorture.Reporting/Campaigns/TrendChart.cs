@@ -1,3 +1,4 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Reporting.Charts;
 using RaftTorture.Reporting.Markup;
 
@@ -38,7 +39,7 @@ public static class TrendChart
             $"""
             <g transform="translate(0 {y})"><text x="{Left}" y="20" font-weight="bold">{title}</text>
             {scale.Ticks.Select(tick => GridLine(Y(scale, tick.Value), tick.Label))}
-            {points.Index().Where(point => point.Item.Findings is { Count: > 0 }).Select(point => BadNight(X(point.Index, points.Count), point.Item))}
+            {points.Index().Where(point => point.Item.Found > 0).Select(point => BadNight(X(point.Index, points.Count), point.Item))}
             <text x="{Left}" y="{Height - 4}">{points[0].At:yyyy-MM-dd}</text><text x="{Width - Right}" y="{Height - 4}" text-anchor="end">{points[^1].At:yyyy-MM-dd}</text>
             {shown.Select((name, row) => Line(lines[name], scale, Colours[name % Colours.Length], names[name], row))}</g>
             """);
@@ -51,7 +52,11 @@ public static class TrendChart
         Html.Of($"""<path d="M{Left} {y}H{Width - Right}" stroke="#8884"/><text x="{Left - 6}" y="{y + 4}" text-anchor="end">{label}</text>""");
 
     private static Html BadNight(int x, TrendPoint point) =>
-        Html.Of($"""<path d="M{x} {Top}V{Height - 20}" stroke="#c62828" stroke-dasharray="2 3"><title>{point.At:yyyy-MM-dd}: {point.Findings!.Count} found</title></path>""");
+        Html.Of(
+            $"""
+            <path d="M{x} {Top}V{Height - 20}" stroke="#c62828" stroke-dasharray="2 3">
+            <title>{point.At:yyyy-MM-dd}: {point.Found} found</title></path>
+            """);
 
     /// <summary>Draws the line of one system. A campaign without a value leaves a gap.</summary>
     private static Html Line(double?[] values, LinearScale scale, string colour, string name, int row)

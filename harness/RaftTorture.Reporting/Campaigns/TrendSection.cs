@@ -1,3 +1,4 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Reporting.Markup;
 
 namespace RaftTorture.Reporting.Campaigns;
@@ -5,9 +6,6 @@ namespace RaftTorture.Reporting.Campaigns;
 /// <summary>The last campaigns side by side: how many runs each had, and which findings.</summary>
 internal static class TrendSection
 {
-    /// <summary>The maximum number of campaigns to show. A month of nightly campaigns still fits on a phone.</summary>
-    private const int MaxCampaigns = 30;
-
     /// <param name="trend">In the order of time; the last one is that of the page.</param>
     /// <param name="lives">Their findings.</param>
     public static Html Render(IReadOnlyList<TrendPoint> trend, IReadOnlyList<FindingLife> lives)
@@ -20,7 +18,7 @@ internal static class TrendSection
                 A campaign is added when it ends, if it runs unsharded in a store, or with <code>--trend FILE</code>.</p>
                 """),
             1 => Html.Of($"<p>This is the first campaign of its trend.</p>"),
-            _ => Campaigns([.. trend.TakeLast(MaxCampaigns)], lives),
+            _ => Campaigns([.. trend.TakeLast(Trend.DetailedNights)], lives),
         };
         return Html.Of($"""<section id="trend"><h2>Trend</h2>{content}</section>""");
     }
@@ -47,22 +45,27 @@ internal static class TrendSection
     private static Html Bar(TrendPoint campaign, int most) => Html.Of(
         $"""<i style="height:{100L * RunsOf(campaign) / Math.Max(1, most)}%" title="{campaign.Time}: {RunsOf(campaign):#,0} runs"></i>""");
 
-    /// <summary>The rule, the activity or the method that replays a finding; null if that is not known.</summary>
-    private static string? TestOf(FindingLife life, TrendPoint[] shown) =>
-        shown.SelectMany(campaign => campaign.Replays).LastOrDefault(known => known.Signature == life.Signature)?.Test;
-
     private static Html Row(FindingLife life, TrendPoint[] shown) => Html.Of(
         $"""
-        <span>{FindingLife.TitleOf(life.Signature)} <small>{life.System}</small></span>
-        <div>{shown.Select(campaign => Cell(life, campaign, TestOf(life, shown)))}</div>
+        <span>{FindingLives.TitleOf(life.Signature)} <small>{life.System}</small></span>
+        <div>{shown.Select(campaign => Cell(life, campaign))}</div>
 
         """);
 
-    private static Html Cell(FindingLife life, TrendPoint campaign, string? test) =>
+    private static Html Cell(FindingLife life, TrendPoint campaign) =>
         campaign.Findings?.Contains(new(life.System, life.Signature)) is true
             ? Html.Of($"""<i class="found" title="{campaign.Time}: found">✗</i>""")
-            : campaign.Systems.Any(system => system.Name == life.System)
-                && (campaign.PassesOf(new(life.System, life.Signature), 1) > 0 || campaign.PassedTests?.Contains(test) is true)
-            ? Html.Of($"""<i class="absent" title="{campaign.Time}: not found"></i>""")
+            : HasPassed(life, campaign) ? Html.Of($"""<i class="absent" title="{campaign.Time}: not found"></i>""")
             : Html.Of($"""<i class="skipped" title="{campaign.Time}: not tested"></i>""");
+
+    /// <summary>Whether a campaign has passed the replay of a finding, or other tests like the one that hit it.</summary>
+    private static bool HasPassed(FindingLife life, TrendPoint campaign)
+    {
+        if (campaign.Passed?.Contains(new(life.System, life.Signature)) is true)
+            return true;
+        var system = campaign.Systems.FirstOrDefault(each => each.Name == life.System);
+        return life.Reproducer is { Method: { } method } test
+            ? system is not null && campaign.PassedTests?.Contains(test.Subject ?? method.Word()) is true
+            : system is { Valid: not 0 } && campaign.PassedTests is null && !campaign.IsRetest;
+    }
 }

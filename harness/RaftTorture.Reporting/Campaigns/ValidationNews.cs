@@ -1,14 +1,15 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 
 namespace RaftTorture.Reporting.Campaigns;
 
 /// <summary>A validation beside the earlier ones of its trend: what has changed, since which commit, and the commands for that.</summary>
-/// <param name="trend">The validations of its trend file, up to this one; empty if it has none.</param>
-/// <param name="retestFlags">The flags with which <c>retest</c> finds that file.</param>
-public sealed class ValidationNews(ValidationSummary outcome, IReadOnlyList<TrendPoint> trend, IReadOnlyList<string>? retestFlags = null)
+/// <param name="trend">Its trend as it was after this validation; empty if it has none.</param>
+/// <param name="commands">Null in a unit test, which has no command line.</param>
+public sealed class ValidationNews(ValidationSummary outcome, Trend trend, CommandContext? commands = null)
 {
     internal const string Heading = "What changed";
 
@@ -19,9 +20,9 @@ public sealed class ValidationNews(ValidationSummary outcome, IReadOnlyList<Tren
 
     public ValidationSummary Outcome => outcome;
 
-    public IReadOnlyList<TrendPoint> Trend => trend;
+    public IReadOnlyList<TrendPoint> Nights => trend.Nights;
 
-    public IReadOnlyList<FindingLife> Lives { get; } = FindingLife.Of(trend);
+    public IReadOnlyList<FindingLife> Lives => trend.Findings;
 
     /// <summary>One line for each reason why the verdict is unknown, and for each bug that is new, fixed or still open.</summary>
     internal IReadOnlyList<Change> Changes => field ??= outcome.IsRetest ? [] : WithinLimit([
@@ -49,30 +50,45 @@ public sealed class ValidationNews(ValidationSummary outcome, IReadOnlyList<Tren
         _ => "new",
     };
 
-    /// <summary>The command that replays a finding; null if there is no trend from which <c>retest</c> could read it.</summary>
-    internal string? RetestCommand(Finding finding) => trend is [] ? null : Command("retest", finding.Example.NeedsRoot, finding.Id);
+    /// <summary>The command that replays the reproducer of a finding as often as <c>retest</c> does. It changes no status.</summary>
+    public string CommandOf(Finding finding) =>
+        commands is null ? finding.Example.Repeat : Line("retest", finding.Example.NeedsRoot, [ReproducerOf(finding)]);
 
-    /// <summary>Returns a command for the validation's system, with its flags.</summary>
-    internal string Command(string name, bool needsRoot, params string[] ids)
+    /// <summary>Returns commands that need none of the validation's files, because they first write the reproducer.</summary>
+    /// <param name="yaml">The reproducer.</param>
+    public string StandaloneCommandOf(Finding finding, string yaml)
     {
-        string[] words = [RepeatCommand.Installed, name, outcome.Plan.Systems[0], .. ids, .. outcome.Plan.RunFlags, .. retestFlags ?? []];
-        return RepeatCommand.WithRoot(
-            string.Join(' ', words.Where(word => word != Validation.StopFlag).Select(RepeatCommand.Quoted)), needsRoot);
+        var file = outcome.ReproducerOf(finding).FileName;
+        return commands is null ? finding.Example.Repeat
+            : $"cat > {RepeatCommand.Quoted(file)} << 'END'\n{yaml.TrimEnd()}\nEND\n{Line("retest", finding.Example.NeedsRoot, [file])}";
     }
+
+    /// <summary>The command that replays a finding and updates its status; null if there is no trend that has it.</summary>
+    internal string? RetestCommand(Finding finding) => Nights is [] ? null : Command("retest", finding.Example.NeedsRoot, finding.Id);
+
+    /// <summary>The command that continues to compare a failure with the baseline.</summary>
+    internal string CompareCommand(Finding finding) =>
+        $"{RetestCommand(finding) ?? CommandOf(finding)} {RepeatCommand.Quoted($"--baseline={outcome.Plan.Baseline!.Version}")}";
+
+    /// <summary>Returns a command for the validation's system, with its flags, its store and its trend.</summary>
+    internal string Command(string name, bool needsRoot, params string[] ids) =>
+        Line(name, needsRoot, [.. ids, .. commands?.StoreFlags ?? []]);
 
     /// <summary>Says on which commit the test of a finding last passed, and how to find the first commit on which it fails.</summary>
     /// <returns>Null if no earlier validation of a known commit has passed it. The command is null without a range of commits.</returns>
     internal (string Sentence, string? Command)? Since(Finding finding)
     {
-        if (LastPass(finding) is not { Commit: { } good } night)
+        if (!finding.IsBlamed || LifeOf(finding) is not { GoodCommit: { } good } life)
             return null;
-        var (passed, bad) = ($"{TestOf(finding)} last passed on {night.At:yyyy-MM-dd}", outcome.Plan.Commit);
+        var (passed, bad) = ($"{TestOf(finding)} last passed on {life.GoodAt:yyyy-MM-dd}", outcome.Plan.Commit);
         if (bad is null || bad == good)
             return ($"{passed}, at {(bad is null ? $"commit {Short(good)}" : "this very commit, so the bug may be older")}.", null);
-        var step = $"""eval "$BUILD" || exit 125; {RetestCommand(finding)}; s=$?; [ $s -le 1 ] && exit $s || exit 125""";
+        var enter = outcome.Plan.Folder is null or "." ? "" : $"cd {RepeatCommand.Quoted(outcome.Plan.Folder)} && ";
+        var step = $"""{enter}eval "$BUILD" || exit 125; {CommandOf(finding)}; s=$?; [ $s -le 1 ] && exit $s || exit 125""";
+        var bisect = $"git bisect start {Short(bad)} {Short(good)} && git bisect run sh -c {RepeatCommand.Quoted(step)}";
         return ($"{passed}, at commit {Short(good)}. That validation may have missed the bug. "
             + "To find the commit that introduced it, export BUILD with the command that builds your nodes, if any, and run:",
-            $"git bisect start {Short(bad)} {Short(good)} && git bisect run sh -c {RepeatCommand.Quoted(step)}");
+            $"""(cd "$(git rev-parse --show-toplevel)" && {bisect})""");
     }
 
     internal static string Short(string commit) => commit[..Math.Min(commit.Length, CommitLength)];
@@ -94,22 +110,26 @@ public sealed class ValidationNews(ValidationSummary outcome, IReadOnlyList<Tren
 
     private FindingLife? LifeOf(Finding finding) => Lives.FirstOrDefault(life => life.IsOf(finding));
 
-    /// <summary>A validation since the finding was first seen may have passed its test without hitting it, so it does not count.</summary>
-    private TrendPoint? LastPass(Finding finding) => !finding.IsBlamed || LifeOf(finding) is not { } life ? null : trend.SkipLast(1)
-        .Where(night => night.Name == outcome.Plan.Name && (life.Stage == FindingTrend.Back || night.At < life.FirstSeen))
-        .LastOrDefault(night => night.Commit is not null && night.PassedTests?.Contains(TestOf(finding)) is true
-            && night.Findings?.Any(each => each.Signature == finding.Id) is not true);
+    private string ReproducerOf(Finding finding) => Path.Combine(commands!.Directory, CampaignFiles.PathOf(outcome.ReproducerOf(finding)));
+
+    private string Line(string name, bool needsRoot, string[] arguments)
+    {
+        string[] words = [RepeatCommand.Installed, name, outcome.Plan.Systems[0], .. arguments, .. outcome.Plan.RunFlags];
+        return RepeatCommand.WithRoot(
+            string.Join(' ', words.Where(word => word != Validation.StopFlag).Select(RepeatCommand.Quoted)), needsRoot);
+    }
 
     private IEnumerable<Change> Entries(Func<IReadOnlyList<Finding>, bool> which) =>
         from entry in outcome.Entries.Where(which)
-        let since = LastPass(entry[0])?.Commit is { } good && good != outcome.Plan.Commit ? $", since {Short(good)}" : ""
+        let good = entry[0].IsBlamed ? LifeOf(entry[0])?.GoodCommit : null
+        let since = good is not null && good != outcome.Plan.Commit ? $", since {Short(good)}" : ""
         select new Change(StatusOf(entry), $"{VisibleText.Of(entry[0].Title, MaxTitleLength)} ({entry[0].Id}{since})") { Id = entry[0].Id };
 
     /// <summary>A finding whose replays never failed cannot be seen to be fixed, however many pass.</summary>
     private IEnumerable<Change> Fixed() =>
         from life in Lives
         where life is { IsNews: true, Stage: FindingTrend.Gone }
-        join known in outcome.Known on life.Signature equals known.Signature
+        join known in outcome.Known on life.Signature equals known.Id
         where !known.NeverReproduced
         select new Change("fixed", $"{VisibleText.Of(known.Title ?? life.What, MaxTitleLength)} ({life.Signature}, {life.ReplayWords})")
         {
@@ -118,8 +138,13 @@ public sealed class ValidationNews(ValidationSummary outcome, IReadOnlyList<Tren
 
     /// <summary>A long reason keeps its end, because the cause and the advice follow the list of tests.</summary>
     private IEnumerable<Change> Reasons() => (outcome.IsComplete ? outcome.Validity == Validity.Unknown ? outcome.Reservations : []
-        : [ValidationText.Interruption]).Select(why => new Change("unknown", VisibleText.WithoutMiddle(why, MaxReasonLength)));
+        : [ValidationText.WhyIncomplete(outcome)]).Select(why => new Change("unknown", VisibleText.WithoutMiddle(why, MaxReasonLength)));
 }
+
+/// <summary>What the commands in a validation's report need besides its plan.</summary>
+/// <param name="Directory">That of the validation, as the user can type it.</param>
+/// <param name="StoreFlags">The flags with which <c>retest</c> finds its trend.</param>
+public sealed record CommandContext(string Directory, IReadOnlyList<string> StoreFlags);
 
 /// <summary>One line at the top of a validation's result.</summary>
 /// <param name="Status">Such as <c>new</c> or <c>fixed</c>.</param>

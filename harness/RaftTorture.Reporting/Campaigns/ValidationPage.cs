@@ -1,5 +1,6 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Findings;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
@@ -19,7 +20,7 @@ internal static class ValidationPage
     /// <inheritdoc cref="CampaignPage.Render"/>
     public static string Render(ValidationNews news, Func<string, RunRecord?>? loadTest)
     {
-        var (outcome, trend, lives) = (news.Outcome, news.Trend, news.Lives);
+        var (outcome, trend, lives) = (news.Outcome, news.Nights, news.Lives);
         var (validity, plan) = (outcome.Validity, outcome.Plan);
         var reasons = outcome.IsComplete ? ValidationText.Undecided(outcome).Except(news.Changes.Select(change => change.Text))
             : ["This report is incomplete. Unless the command is still running, run it again to resume."];
@@ -88,7 +89,7 @@ internal static class ValidationPage
     private static Html Retested(RetestResult result) => Html.Of(
         $"""
         <p class="line"><b class="{VerdictWords.Word(result.Validity)}">{VerdictWords.Symbol(result.Validity)} {result.Word}</b>
-        {result.Title} <small>{result.Finding.Signature}</small><br><span class="muted">{result.Evidence}</span></p>
+        {result.Title} <small>{result.Finding.Id}</small><br><span class="muted">{result.Evidence}</span></p>
         """);
 
     private static Html[] Step((string Sentence, string? Command)? step) => step switch
@@ -140,8 +141,8 @@ internal static class ValidationPage
             {EntryText.Notes(finding).Select(note => Html.Of($"<p><b>{note.Name}</b> {note.Text}</p>"))}
             {(seen.Cause.Rule == "" || seen.Guess is not null ? Html.Empty : Html.Of($"<p>The rule: {seen.Cause.Rule}</p>"))}
             {(finding.Shrunk is { } story ? Html.Of($"<p>Shrunk to {story.Size}{FindingText.Remarks(story)}.</p>") : Html.Empty)}
-            <p class="hint">To reproduce it{(finding.Shrunk is null ? "" : ", in the directory of this page")}:</p>
-            <pre class="command" tabindex="0"><code>{FindingText.PortableCommandOf(finding)}</code></pre>
+            <p class="hint">To reproduce it:</p>
+            <pre class="command" tabindex="0"><code>{news.CommandOf(finding)}</code></pre>
             {Step(news.Since(finding))}
             <p class="hint">To report it, paste {Link(FindingMarkdown.Folder, "its Markdown", $"{finding.Id}.md")} into an issue.</p>
             <p class="hint">Diagrams, histories and logs:</p>
@@ -157,23 +158,20 @@ internal static class ValidationPage
             where each.Case.Method == method && each is { Case.Known: null, Result.Directory: not null }
             let name = each.Case.Operation ?? $"seed {each.Case.Seed}"
             select Link(each.Result!.Directory!, $"{VerdictWords.Symbol(each.Result.Validity)} {name}");
-        var items = method == Method.Rules ? outcome.Coverage.Rules
-            : method == Method.Fuzz ? outcome.Coverage.Activities
-            : method == Method.Operations ? outcome.Coverage.Operations
-            : outcome.Coverage.CrashPoints;
+        var items = outcome.Coverage.SubjectsOf(method);
         var table = method == Method.Run ? TestedSituations.Sum(outcome.Coverage.Situations).Render(namesOtherRules: false)
             : Html.Of($"<table class=\"rules\"><tbody>{items.Select(Row)}</tbody></table>");
         return Fold(Html.Of($"<b class=\"method\">{method.Word()}</b> {text}"), Html.Of($"{table}<p class=\"moment-links\">{reports}</p>"));
     }
 
-    private static Html Row(TestedItem item) => Html.Of(
+    private static Html Row(SubjectStatus item) => Html.Of(
         $"""
         <tr id="{CoveragePicture.AnchorOf(item.Name)}"><th scope="row">{item.Name}</th>{Result(item)}
         <td>{item.Why}{(item.Coverage is { All: > 0 } classes ? $"; {classes}" : "")}</td></tr>
 
         """);
 
-    private static Html Result(TestedItem item) => item is { HasWarning: true, Validity: Validity.Valid }
+    private static Html Result(SubjectStatus item) => item is { HasWarning: true, Validity: Validity.Valid }
         ? Html.Of($"<td class=\"unknown\">!</td>")
         : Html.Of($"<td class=\"{VerdictWords.Word(item.Validity)}\">{VerdictWords.Symbol(item.Validity)}</td>");
 

@@ -56,7 +56,9 @@ public static class ValidationTerminal
         // Repeat the next step, because the details have pushed it off the screen.
         if (entries.Count > 0 && next?.Command is { } command)
             WriteFact(console, "next", command);
-        var interruption = outcome.IsRetest ? "; interrupted" : "; interrupted (run the same command to resume)";
+        var interruption = outcome.Trouble is { } trouble ? $"; {trouble}"
+            : outcome.IsRetest ? "; interrupted"
+            : "; interrupted (run the same command to resume)";
         console.Write(new Paragraph()
             .Append($"\n{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}", StyleOf(validity))
             .Append($"  {outcome.Summary}{(outcome.IsComplete ? "" : interruption)}\n"));
@@ -66,8 +68,8 @@ public static class ValidationTerminal
     {
         foreach (var result in results)
         {
-            var expected = result.IsExpected ? " [expected]" : "";
-            var line = $"{VerdictWords.Symbol(result.Validity)} {result.Word}: {result.Finding.Signature}{expected}";
+            var expected = result.IsAccepted ? " [expected]" : "";
+            var line = $"{VerdictWords.Symbol(result.Validity)} {result.Word}: {result.Finding.Id}{expected}";
             console.Write(new Text($"\n{VisibleText.Of(line)}\n", StyleOf(result.Validity)));
             WriteRows(console, new[] { result.Title, result.Evidence }.OfType<string>().Select(text => ("", text)));
         }
@@ -96,7 +98,7 @@ public static class ValidationTerminal
                 .Select(e => ("also", EntryText.AsSymptom(e))),
         ]);
         WriteFact(console, "markdown", Path.Combine(directory, FindingMarkdown.PathOf(finding.Id)));
-        WriteFact(console, "repeat", FindingText.PortableCommandOf(finding, directory));
+        WriteFact(console, "repeat", news.CommandOf(finding));
         if (news.Since(finding) is not var (sentence, command))
             return;
         WriteRows(console, [("since", sentence)]);

@@ -3,6 +3,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
@@ -15,8 +16,6 @@ namespace RaftTorture.Reporting.Campaigns;
 /// </summary>
 public static class ValidationText
 {
-    internal const string Interruption = "It was interrupted. Run the same command again to resume.";
-
     internal const string ExpectHeading = "To accept these findings until they are fixed, add this to the target file";
 
     internal const string GapsHeading = "What was not tested, and what to do about it, in order";
@@ -44,7 +43,7 @@ public static class ValidationText
         if (coverage.ResultsOf(Method.Run) is [_, ..] runs)
         {
             var situations = coverage.Situations.GroupBy(each => each.Name).ToList();
-            var sizes = runs.Select(run => run.Details?.Nodes).OfType<int>().Distinct().Order().ToList();
+            var sizes = runs.Select(run => run.Nodes).OfType<int>().Distinct().Order().ToList();
             var nodes = sizes is [] ? "" : sizes is [var size] ? $" with {size} nodes" : $" with {sizes[0]} to {sizes[^1]} nodes";
             yield return (Method.Run, $"{Count(runs.Count, "run")}{nodes} "
                 + $"set up {situations.Count(same => same.Any(each => each.WhyNot is null))} of {situations.Count} situations; "
@@ -59,18 +58,19 @@ public static class ValidationText
             yield return (Method.Operations, string.Join("; ", groups.Select(same => $"{same.Key}: {string.Join(", ", same)}")));
         }
 
-        if (coverage.CrashPoints.Count > 0)
-            yield return (Method.Points, $"{Passed(coverage.CrashPoints)} crash points passed{Failed(coverage.CrashPoints)}");
+        if (coverage.SubjectsOf(Method.Points) is [_, ..] points)
+            yield return (Method.Points, $"{Passed(points)} crash points passed{Failed(points)}");
 
-        static string ResultOf(TestedItem operation) => operation.Validity == Validity.Invalid ? "failed"
+        static string ResultOf(SubjectStatus operation) => operation.Validity == Validity.Invalid ? "failed"
             : operation.Validity == Validity.Unknown ? "not tested"
             : operation.HasWarning ? "warned" : "passed";
 
-        static string Passed(IReadOnlyList<TestedItem> items) => $"{items.Count(item => item.Validity == Validity.Valid)} of {items.Count}";
+        static string Passed(IReadOnlyList<SubjectStatus> items) =>
+            $"{items.Count(item => item.Validity == Validity.Valid)} of {items.Count}";
 
-        static string Failed(IReadOnlyList<TestedItem> items) => Also(items.Count(item => item.Validity == Validity.Invalid), "failed");
+        static string Failed(IReadOnlyList<SubjectStatus> items) => Also(items.Count(item => item.Validity == Validity.Invalid), "failed");
 
-        static string Untested(IReadOnlyList<TestedItem> items) => Also(items.Count(e => e.Validity == Validity.Unknown), "not tested");
+        static string Untested(IReadOnlyList<SubjectStatus> items) => Also(items.Count(e => e.Validity == Validity.Unknown), "not tested");
 
         static string Also(int count, string what) => count > 0 ? $", {count} {what}" : "";
     }
@@ -88,7 +88,7 @@ public static class ValidationText
         Fold("Target check", outcome.Coverage.CheckLines is [_, ..] steps ? $"\n{MarkdownText.Fenced("", string.Join('\n', steps))}" : "");
         foreach (var entry in outcome.DetailedEntries)
             Fold($"{news.StatusOf(entry)}: {EntryText.Title(entry[0])}", Details(entry));
-        Fold(UnknownHeading, List(outcome.IsComplete ? Undecided(outcome) : [Interruption]));
+        Fold(UnknownHeading, List(outcome.IsComplete ? Undecided(outcome) : [WhyIncomplete(outcome)]));
         foreach (var (heading, lines) in Remarks(outcome, news.Lives))
             Fold(heading, List(lines));
         Fold(ExpectHeading, ToExpect(outcome) is { } yaml ? $"\n{MarkdownText.Fenced("yaml", string.Join('\n', yaml))}" : "");
@@ -109,7 +109,7 @@ public static class ValidationText
         string Details(IReadOnlyList<Finding> entry)
         {
             var symptoms = entry.Skip(1).Select(finding => $"\nalso: {EntryText.AsSymptom(finding)}");
-            return $"\n{MarkdownText.Fenced("", EntryText.Details(entry[0]) + string.Concat(symptoms))}"
+            return $"\n{MarkdownText.Fenced("", EntryText.Details(entry[0], news) + string.Concat(symptoms))}"
                 + (news.RetestCommand(entry[0]) is { } retest ? Step(("To replay it, or to check a fix, run:", retest)) : "")
                 + (news.Since(entry[0]) is { } since ? Step(since) : "");
         }
@@ -125,11 +125,6 @@ public static class ValidationText
     internal static IReadOnlyList<Trial> TestCases(ValidationNews news)
     {
         var (outcome, coverage, name) = (news.Outcome, news.Outcome.Coverage, news.Outcome.Plan.Name);
-        (Method Method, IReadOnlyList<TestedItem> Items)[] items =
-        [
-            (Method.Rules, coverage.Rules), (Method.Fuzz, coverage.Activities), (Method.Points, coverage.CrashPoints),
-            (Method.Operations, coverage.Operations),
-        ];
         return
         [
             .. outcome.Entries.SelectMany(entry => entry, (entry, finding) => new Trial(
@@ -137,20 +132,20 @@ public static class ValidationText
                 $"{news.StatusOf(entry)}: {EntryText.Title(finding)}")
             {
                 IsSkipped = !finding.IsBlamed,
-                Details = EntryText.Details(finding),
+                Details = EntryText.Details(finding, news),
                 File = $"{finding.Directory}/{finding.Example.Report.Replace(CampaignPage.FileName, "history.jsonl")}",
             }),
             .. news.Changes.Where(change => change.Status == "fixed")
                 .Select(change => Create(name, change.Id!, Validity.Valid, $"{change}")),
             .. outcome.Retests.Where(result => outcome.IsRetest && result.Status == RetestStatus.Fixed)
-                .Select(result => Create(name, result.Finding.Signature, Validity.Valid, result.Evidence)),
-            .. (!outcome.IsComplete ? [Interruption] : outcome.IsRetest && outcome.Verdict.HasUnexpected ? [] : outcome.Reservations)
+                .Select(result => Create(name, result.Finding.Id, Validity.Valid, result.Evidence)),
+            .. (!outcome.IsComplete ? [WhyIncomplete(outcome)] : outcome.HasBlamed ? [] : outcome.Reservations)
                 .Select((why, n) => Create(name, $"undecided {n + 1}", Validity.Unknown, why) with { IsSkipped = false }),
             .. coverage.Skipped.Select(each => Create(name, each.Method.Word(), Validity.Unknown, each.Why)),
-            .. from each in items
-               from item in each.Items
+            .. from method in Enum.GetValues<Method>()
+               from item in coverage.SubjectsOf(method)
                where item.Validity != Validity.Invalid
-               select Create($"{name}.{each.Method.Word()}", item.Name, item.Validity, item.Why),
+               select Create($"{name}.{method.Word()}", item.Name, item.Validity, item.Why),
             .. from each in outcome.Cases
                where each is { Case: { Method: Method.Run, Known: null }, Result.Validity: not Validity.Invalid }
                select Create($"{name}.run", $"seed {each.Case.Seed}", each.Result!.Validity, each.Result.Sentence),
@@ -178,6 +173,9 @@ public static class ValidationText
                 : JsonSerializer.Serialize(text, QuotedYaml);
     }
 
+    internal static string WhyIncomplete(ValidationSummary outcome) =>
+        $"It was interrupted{(outcome.Trouble is { } trouble ? $", because {trouble}" : "")}. Run the same command again to resume.";
+
     internal static string FindingsHeading(ValidationSummary outcome) =>
         outcome.Entries.Count > 1 ? "Findings, in the order to fix them" : "Finding";
 
@@ -189,7 +187,7 @@ public static class ValidationText
         ("Known findings that need more replays", InStage(outcome.IsRetest ? [] : lives, FindingTrend.NotTried)),
         ("Saved reproducers", outcome.IsRetest ? [] : SavedLines([.. outcome.Retests.Where(result => result.Finding.IsSaved)])),
         ("Expected", ExpectedSection.Notes(outcome)),
-        ("Warnings", outcome.Ledger.Warnings.Select(warning => warning.Describe())),
+        ("Warnings", outcome.Results.Combined.Warnings.Select(warning => warning.Describe())),
         ("Notices", outcome.Coverage.Notices),
     ];
 
@@ -198,7 +196,7 @@ public static class ValidationText
     /// </summary>
     internal static IEnumerable<string> Undecided(ValidationSummary outcome) =>
         outcome is { IsComplete: true, IsRetest: false, Validity: Validity.Unknown }
-        && outcome.Coverage.FailedCheck is not { Details.Items: [_, ..] } ? outcome.Reservations : [];
+        && outcome.Coverage.FailedCheck is not { Output: [_, ..] } ? outcome.Reservations : [];
 
     private static IEnumerable<string> InStage(IReadOnlyList<FindingLife> lives, FindingTrend stage) =>
         lives.Where(life => life.IsNews && life.Stage == stage)

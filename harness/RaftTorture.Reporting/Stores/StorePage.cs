@@ -1,4 +1,5 @@
 using System.Globalization;
+using RaftTorture.Campaigns;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
@@ -59,7 +60,7 @@ public static class StorePage
 
     private static Html Finding(StoreEntry campaign, FindingLife life) => Html.Of(
         $"""
-        <tr><td>{FindingsSection.Status(life)}<td>{FindingLife.TitleOf(life.Signature)}<small>{life.System}</small>
+        <tr><td>{FindingsSection.Status(life)}<td>{FindingLives.TitleOf(life.Signature)}<small>{life.System}</small>
         <td>{life.FirstSeen:yyyy-MM-dd} to {life.LastSeen:yyyy-MM-dd}
         <small>in {life.Campaigns} campaign{(life.Campaigns == 1 ? "" : "s")}</small>
         <td>{Link($"{campaign.Path}/{CampaignPage.FileName}", campaign.Name)}

@@ -53,7 +53,7 @@ public static class JsonLines
     }
 
     /// <summary>True if more text could complete the line to a JSON object. Otherwise the line is damaged, which a kill does not explain.</summary>
-    private static bool IsIncomplete(string line)
+    public static bool IsIncomplete(string line)
     {
         var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(line), isFinalBlock: false, state: default);
         try

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
+using YamlDotNet.RepresentationModel;
 
 namespace RaftTorture.Systems.Described;
 
@@ -24,12 +25,23 @@ internal sealed partial record TargetSource(string File, string? Version)
     {
         var yaml = ReadText();
         var target = TargetYaml.Parse(OptionPlaceholder.Fill(Fill(yaml), plan), File, inCode, MayBeIncomplete);
-        return Version is null || Place().IsMatch(yaml) ? target : WithProgram(target, Version);
+        return Version is null || UsesVersion(yaml, plan) ? target : WithProgram(target, Version);
     }
 
     /// <summary>The options that the file has.</summary>
     /// <inheritdoc cref="Read"/>
     public ImmutableArray<SystemOption> ReadOptions() => OptionPlaceholder.In(Fill(ReadText()), File);
+
+    /// <summary>
+    /// Whether the version changes what is tested. It does not in a comment, or in a field that only describes the system.
+    /// </summary>
+    private bool UsesVersion(string yaml, Plan? plan)
+    {
+        const string mark = "version-placeholder";
+        var fields = (YamlMappingNode)YamlFile.RootOf(OptionPlaceholder.Fill(Place().Replace(yaml, mark), plan), File);
+        return fields.Where(field => $"{field.Key}" is not ("name" or "install" or "version-command" or "expected"))
+            .Any(field => field.Value.AllNodes.OfType<YamlScalarNode>().Any(text => $"{text}".Contains(mark, StringComparison.Ordinal)));
+    }
 
     private string ReadText()
     {

@@ -75,23 +75,24 @@ public sealed class RecordedFilesTests
         AssertKept("campaign/campaign.json", File.ReadAllText(CampaignDirectory.At(In("another"), campaign.Identity).In("campaign.json")));
         AssertKept("campaign/cases.jsonl", Written(journal.Results));
         AssertKept("campaign/stories.jsonl", Written(journal.Stories));
-        AssertHasFields("campaign/results.json", CampaignFiles.Of(outcome, []).Single(file => file.Name == "results.json").Text);
-        AssertKept("campaign/trend.jsonl", Written(JsonLines.Read<TrendPoint>(In("small/campaign/trend.jsonl"), notice: null)));
+        AssertHasFields("campaign/results.json", CampaignFiles.Of(outcome, new()).Single(file => file.Name == "results.json").Text);
+        AssertKept("campaign/trend.jsonl", Written(TrendFile.Read(In("small/campaign/trend.jsonl")).Nights));
     }
 
     [Test]
-    public void A_validation_of_an_earlier_build_resumes_with_its_finding()
+    public void An_unfinished_validation_of_an_earlier_version_keeps_its_finding_and_starts_again()
     {
-        var directory = CampaignDirectory.Open(In("small/validation/interrupted"));
-        var (plan, journal) = (directory.Identity.Plan, directory.Journal(notice => Assert.Fail(notice)));
-        var trend = JsonLines.Read<TrendPoint>(In("small/validation/trend.jsonl"), notice: null);
+        var begun = CampaignDirectory.Open(In("small/validation/interrupted"));
+        var (findings, trend) =
+            (begun.Summarize(isComplete: false, Assert.Fail).Findings, TrendFile.Read(In("small/validation/trend.jsonl")));
 
-        var schedule = new ValidationSchedule(plan, Shard.Whole, journal.Results, () => TimeSpan.Zero);
+        var again = CampaignDirectory.At(begun.Path, new(begun.Identity.Plan, "", Shard.Whole));
 
-        Assert.That(schedule.TakeNext([], limit: 1), Has.Property("Number").EqualTo(1).And.Property("Method").EqualTo(Method.Rules));
-        Assert.That(schedule.SoFar.Findings, Has.Count.EqualTo(1));
-        Assert.That(FindingLife.Of(trend).Select(life => life.Stage), Is.EqualTo([FindingTrend.Ongoing]));
-        AssertKept("validation/trend.jsonl", Written(trend));
+        Assert.That(
+            trend.Findings.Select(life => (life.Signature, life.Stage)), Is.EqualTo([(findings.Single().Id, FindingTrend.Ongoing)]));
+        Assert.That(again.Journal().Results, Is.Empty);
+        Assert.That(
+            CampaignDirectory.Open(Directory.GetDirectories(begun.Path).Single()).Summarize(isComplete: false).Findings, Has.One.Items);
     }
 
     [Test]

@@ -122,9 +122,9 @@ public class CampaignRunTests
     {
         var shrunk = new ShrunkFailure(1, "1 fault", true, ["Kill."], "the plan", []) { Rate = new(9, 10) };
         var night = await PlayAsync(new ScriptedPlayer((each, _) => each.Seed == 2 ? Invalid(each) : Valid(each), () => shrunk));
-        TrendFile.Add(In("trend.jsonl"), TrendPoint.Of(night, DateTimeOffset.UnixEpoch), Assert.Fail);
+        TrendFile.Add(In("trend.jsonl"), night, Assert.Fail);
 
-        CampaignDirectory.At(In("next"), new(TrendFile.Continue(In("trend.jsonl"), Plan), "", Shard.Whole));
+        CampaignDirectory.At(In("next"), new(TrendFile.Read(In("trend.jsonl")).Continue(Plan), "", Shard.Whole));
 
         var resumed = CampaignCase.Of(CampaignDirectory.At(In("next"), new(Plan, "", Shard.Whole)).Identity.Plan);
         Assert.That(resumed.Select(each => each.Seed), Is.EqualTo(new long[] { 2, 2, 5, 6, 7, 8 }), "9 of 10 needs two passes");
@@ -134,7 +134,7 @@ public class CampaignRunTests
         Assert.That(SeedsAfter(Plan with { Systems = ["etcd"] }), Is.EqualTo(new long[] { 5, 6, 7, 8 }));
 
         IEnumerable<long> SeedsAfter(CampaignPlan plan) =>
-            CampaignCase.Of(TrendFile.Continue(In("trend.jsonl"), plan)).Select(each => each.Seed);
+            CampaignCase.Of(TrendFile.Read(In("trend.jsonl")).Continue(plan)).Select(each => each.Seed);
     }
 
     [TestCase(true, 9, FindingTrend.Gone)]
@@ -144,14 +144,14 @@ public class CampaignRunTests
     {
         var shrunk = new ShrunkFailure(1, "1 fault", true, ["Kill."], "the plan", []) { Rate = new(failedOfTen, 10) };
         var night = await PlayAsync(new ScriptedPlayer((each, _) => each.Seed == 2 ? Invalid(each) : Valid(each), () => shrunk));
-        TrendFile.Add(In("trend.jsonl"), TrendPoint.Of(night, DateTimeOffset.UnixEpoch), Assert.Fail);
-        var plan = TrendFile.Continue(In("trend.jsonl"), Plan);
+        TrendFile.Add(In("trend.jsonl"), night, Assert.Fail);
+        var plan = TrendFile.Read(In("trend.jsonl")).Continue(Plan with { Build = "fixed" });
         var results = CampaignCase.Of(plan).Select(
             each => starts ? Valid(each) : new(each.Number, Validity.Unknown) { IsHarnessFailure = true });
 
-        var next = TrendPoint.Of(CampaignSummary.Of(plan, Shard.Whole, new([.. results], [], [])), DateTimeOffset.UnixEpoch.AddDays(1));
+        var next = CampaignSummary.Of(plan, Shard.Whole, new([.. results], [], [])) with { Began = [default] };
 
-        Assert.That(FindingLife.Of(TrendFile.Add(In("trend.jsonl"), next, Assert.Fail)).Single().Stage, Is.EqualTo(stage));
+        Assert.That(TrendFile.Add(In("trend.jsonl"), next, Assert.Fail).Findings.Single().Stage, Is.EqualTo(stage));
     }
 
     private async Task<CampaignSummary> PlayAsync(ScriptedPlayer player, string name = "campaign", Action<string>? tell = null)
@@ -159,7 +159,7 @@ public class CampaignRunTests
         var directory = CampaignDirectory.At(In(name), new CampaignIdentity(Plan, "", Shard.Whole));
         Assert.That(await new CampaignRun(Plan, Shard.Whole, directory, _ => player, tell ?? (_ => { })).PlayAsync(CancellationToken.None), Is.True);
         File.WriteAllText(directory.In("results.json"), "{}");
-        return CampaignSummary.Of(Plan, Shard.Whole, directory.Journal());
+        return directory.Summarize(isComplete: true);
     }
 
     private string In(string name) => Path.Combine(_folder.FullName, name);

@@ -17,7 +17,7 @@ public sealed class CaseFilesTests
     {
         using var store = new Store();
         var files = new CaseFiles(Assert.Fail);
-        var details = new MethodResult { Ledger = isInconclusive ? [new("", new TrialOutcome.Inconclusive("overloaded"))] : [] };
+        TestResult[] tests = isInconclusive ? [new("", new TrialOutcome.Inconclusive("overloaded"))] : [];
 
         Assert.That(string.Join(' ', Enumerable.Range(0, 5).Select(WhatIsKeptOf)), Is.EqualTo(kept));
 
@@ -27,7 +27,7 @@ public sealed class CaseFilesTests
             var wal = Path.Combine(Directory.CreateDirectory(Path.Combine(path, "txn-append", "1", "nodes", "n1", "data")).FullName, "wal");
             File.WriteAllText(wal, "entries");
             var each = new CampaignCase(number, "netns", "my.yaml", null, null, number) { Method = method };
-            var result = files.Prune(each, new(number, validity) { Directory = path, Details = details }, path);
+            var result = files.Prune(each, new(number, validity) { Directory = path, Tests = tests }, path);
             Assert.That(result.Directory is not null, Is.EqualTo(Directory.Exists(path)));
             return File.Exists(wal) ? "data" : Directory.Exists(path) ? "history" : "none";
         }

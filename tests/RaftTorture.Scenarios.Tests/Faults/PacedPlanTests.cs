@@ -101,8 +101,8 @@ public sealed class PacedPlanTests
     {
         var plan = new CampaignPlan { Worlds = ["local"], Seeds = 3, Nemeses = ["paced", "kill"] };
 
-        Assert.That(CampaignCase.Of(plan).Select(each => each.NodesIn(plan)), Is.EqualTo(new int?[] { 5, null, 3, null, 4, null }));
-        Assert.That(CampaignCase.Of(plan)[0].NodesIn(plan with { RunFlags = ["--node-count=3"] }), Is.Null);
+        Assert.That(CampaignCase.Of(plan).Select(each => each.Nodes), Is.EqualTo(new int?[] { 5, null, 3, null, 4, null }));
+        Assert.That(CampaignCase.Of(plan with { RunFlags = ["--node-count=3"] })[0].Nodes, Is.Null);
     }
 
     /// <summary>Every operation times out. The schedule is asked as often as usual, or only twice a second.</summary>

@@ -1,15 +1,14 @@
 using System.Text.Json.Serialization;
-using RaftTorture.Lockstep;
 using RaftTorture.Scenarios.Plans;
 
-namespace RaftTorture.Campaigns;
+namespace RaftTorture.Lockstep;
 
-/// <summary>One failure in one test.</summary>
+/// <summary>The evidence of one failure in one test.</summary>
 /// <param name="Where">The rule, the episode, the seed or the crash point.</param>
 /// <param name="Cause">The broken rule or the crash; for a real-time run it may be a guess.</param>
 /// <param name="Story">The timeline, whose last sentence is the failure.</param>
 /// <param name="Directory">The files of the test, relative to the campaign's directory.</param>
-/// <param name="Repeat">The command that reproduces it.</param>
+/// <param name="Repeat">The command that runs its test once.</param>
 public sealed record Occurrence(string Where, LikelyCause Cause, IReadOnlyList<string> Story, string Directory, string Repeat)
 {
     /// <summary>Begins the last sentence of a timeline.</summary>
@@ -26,7 +25,7 @@ public sealed record Occurrence(string Where, LikelyCause Cause, IReadOnlyList<s
     /// <summary>The symptom that was observed, and the trigger if that was tested.</summary>
     public string Title { get => field ?? Cause.Sentence; init; }
 
-    /// <summary>What is known of the events that the failure needs; null in journals of earlier versions.</summary>
+    /// <summary>What is known of the events that the failure needs; null if nothing is.</summary>
     public TriggerEvidence? Trigger { get; init; }
 
     /// <summary>The name of the rule that it breaks; null for any other failure.</summary>
@@ -53,7 +52,6 @@ public sealed record Occurrence(string Where, LikelyCause Cause, IReadOnlyList<s
     public string Report { get; init; } = "report.html";
 
     /// <summary>Its position among the violations in the verdict of its test, or <see cref="NoViolation"/>.</summary>
-    /// <remarks>It can be null in journals of earlier versions.</remarks>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? ViolationNumber { get; init; }
 
@@ -70,31 +68,22 @@ public sealed record Occurrence(string Where, LikelyCause Cause, IReadOnlyList<s
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Alongside { get; init; }
 
-    /// <summary>
-    /// <see cref="Repeat"/> for a clone on another machine: without this machine's paths, and with sudo if it needs root. It is null in
-    /// journals of earlier versions.
-    /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? PortableRepeat { get; init; }
-
     /// <summary>Whether its test ran as root, and has a power cut or another fault that may need that.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool NeedsRoot { get; init; }
 
-    /// <summary>The flags that select the rule or the episodes when the failure is replayed.</summary>
-    public IReadOnlyList<string> ReplayFlags { get; init; } = [];
-
-    /// <inheritdoc cref="KnownFinding.Steps"/>
+    /// <summary>Its test, as far as that was shrunk; null outside a validation or a sweep.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyList<string>? ReplaySteps { get; init; }
-
-    /// <summary>The text of the plan that replays a failure at a crash point; otherwise null.</summary>
-    public string? ReplayPlan { get; init; }
+    public Reproducer? Reproducer { get; init; }
 
     /// <summary>Creates a template with only the location, which all failures of one test share.</summary>
     public static Occurrence At(string where, string directory, string repeat) => new(where, NoCause, [], directory, repeat);
 
-    /// <summary>The failure of an invalid case that has recorded no timeline.</summary>
-    internal static Occurrence Of(CampaignCase each, CaseResult result) =>
-        new($"seed {each.Seed}", result.Cause ?? NoCause, [result.Sentence], result.Directory ?? "", "") { Id = result.Signature ?? "" };
+    /// <summary>Creates the evidence of a failure that has recorded no timeline.</summary>
+    public static Occurrence WithoutTimeline(string id, string where, string sentence, string directory, LikelyCause? cause = null) =>
+        new(where, cause ?? NoCause, [sentence], directory, "") { Id = id };
+
+    /// <summary>Adds its test, which gets the id, the title, the trigger and the rate of the failure.</summary>
+    public Occurrence With(Reproducer test) =>
+        this with { Reproducer = test with { Id = Id, Title = Title, Trigger = Trigger, Rate = Rate } };
 }

@@ -1,0 +1,60 @@
+using System.Text.Json.Serialization;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep.Fuzz;
+
+namespace RaftTorture.Campaigns;
+
+/// <summary>How far the tests of a rule, an activity or an operation have got. The verdict comes from their results.</summary>
+/// <param name="Why">The evidence, the failure, or why it was not tested.</param>
+public sealed record SubjectStatus(string Name, Validity Validity, string Why)
+{
+    internal bool HasPassed => Validity == Validity.Valid;
+
+    /// <summary>Whether a prerequisite is missing, so that more time would not test it.</summary>
+    public bool IsSkipped { get; init; }
+
+    /// <summary>Whether an operation test has ended with a warning.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasWarning { get; init; }
+
+    /// <summary>Whether the time was up before it had all its attempts.</summary>
+    public bool LackedTime { get; init; }
+
+    /// <summary>How its setup has failed, and what may help; null if it has not. More time would then only bring more attempts.</summary>
+    public string? FailedSetup { get; init; }
+
+    /// <summary>The behaviour of the system that was seen to block the test, or null. More time would not remove it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Obstacle { get; init; }
+
+    /// <summary>For each fault, the number of steps of the activity at which it took effect.</summary>
+    public IReadOnlyDictionary<string, int> Accidents { get; init; } = new Dictionary<string, int>();
+
+    /// <summary>The number of possible single-fault tests of the activity; 0 if its steps were not counted.</summary>
+    public int Pairs { get; init; }
+
+    /// <summary>The single-fault episodes of the activity whose fault took effect. Later searches try them last.</summary>
+    public IReadOnlyList<string> Tried { get; init; } = [];
+
+    /// <summary>The number of random fault sequences that took effect in the activity.</summary>
+    public int Combined { get; init; }
+
+    /// <summary>The fault classes of the activity; null for other items, and in journals of earlier versions.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ClassCoverage? Coverage { get; init; }
+
+    /// <summary>The state of each of those classes, by its key; null if there is none, and in journals of earlier versions.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyDictionary<string, ClassState>? Classes { get; init; }
+
+    /// <summary>The result of each of the activity's tests of known bugs, by id; null if there is none.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyDictionary<string, KnownBugResult>? KnownBugs { get; init; }
+
+    /// <summary>The steps of the activity, from which an interrupted search continues; null if they were not counted.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal CountedSteps? Counted { get; init; }
+}
