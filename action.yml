@@ -76,7 +76,8 @@ runs:
         SHARD: ${{ inputs.shard }}
         ARTIFACT: ${{ inputs.artifact }}
         JOB_INDEX: ${{ strategy.job-index }}
-    - if: ${{ inputs.system != '' }}
+    - id: restored
+      if: ${{ inputs.system != '' }}
       uses: actions/cache/restore@v5
       with:
         path: ${{ steps.trend.outputs.path }}
@@ -101,8 +102,17 @@ runs:
         ARGUMENTS: ${{ inputs.arguments }}
         AS_ROOT: ${{ inputs.sudo }}
         RAFTTORTURE_STORE: ${{ inputs.store }}
+    # The cache reports its own errors as a miss. A new trend must not hide an older one that could not be restored.
+    - id: older
+      if: ${{ always() && steps.trend.outputs.saves == 'true' && steps.restored.outputs.cache-matched-key == '' }}
+      uses: actions/cache/restore@v5
+      with:
+        path: ${{ steps.trend.outputs.path }}
+        key: ${{ steps.trend.outputs.key }}-${{ github.run_id }}-${{ github.run_attempt }}
+        restore-keys: ${{ steps.trend.outputs.key }}-
+        lookup-only: true
     # Saved whatever the verdict, and after a cancellation, so that the next run knows this run's findings. Shards only read it.
-    - if: ${{ always() && steps.trend.outputs.path != '' && (inputs.shard == '' || inputs.shard == 'merge') }}
+    - if: ${{ always() && steps.trend.outputs.saves == 'true' && steps.older.outputs.cache-matched-key == '' }}
       uses: actions/cache/save@v5
       with:
         path: ${{ steps.trend.outputs.path }}

@@ -43,7 +43,7 @@ public sealed class GitHubActionTests
 
         Assert.That(
             File.ReadAllText(Path.Combine(_runner.FullName, "store/arguments")),
-            Is.EqualTo("<validate><my raft.yaml><--budget><5><--trend><store/trend/kept/trend.jsonl><--baseline=1.3><--rate><50>"));
+            Is.EqualTo("<validate><my raft.yaml><--budget><5><--trend><store/run-0/trend/kept/trend.jsonl><--baseline=1.3><--rate><50>"));
     }
 
     [Test]
@@ -92,6 +92,19 @@ public sealed class GitHubActionTests
         Assert.That(File.ReadAllText(ActionFile), Does.Match("  sudo:\n.*\n    default: \"\"\n"));
     }
 
+    [TestCase(0, "trend.jsonl")]
+    [TestCase(254, "trend.damaged.jsonl")]
+    public void A_cached_trend_that_the_tool_refuses_is_set_aside(int exitCode, string kept)
+    {
+        File.WriteAllText(Path.Combine(_runner.FullName, "tool"), $"#!/bin/sh\n[ \"$1\" != check-trend ] || exit {exitCode}\n");
+
+        Run(
+            "mkdir kept; echo nights > kept/trend.jsonl; install -D tool raft-torture-tool/raft-torture",
+            "SYSTEM=a BUDGET=1 TREND=kept ARGUMENTS= step run");
+
+        Assert.That(_runner.GetDirectories("kept")[0].GetFiles().Select(file => file.Name), Is.EqualTo(new[] { kept }));
+    }
+
     [Test]
     public void The_trend_key_of_a_step_is_unique_and_stable_across_nights()
     {
@@ -120,9 +133,9 @@ public sealed class GitHubActionTests
         Assert.That(ValuesOf("name", outputs), Is.EqualTo(new[] { $"{ValuesOf("shards", outputs)[^1]}-2-of-2" }));
     }
 
-    [TestCase("2/4", "deferred", "<validate><a><--budget><5><--trend><store/trend/t/trend.jsonl><--shard><2/4><--defer-verdict>"
+    [TestCase("2/4", "deferred", "<validate><a><--budget><5><--trend><store/run-7/trend/t/trend.jsonl><--shard><2/4><--defer-verdict>"
         + "<--out><store/run-7/shard-2>")]
-    [TestCase("merge", "valid", "<merge><store/run-7/shard-1><--out><store/run-7/merged><--trend><store/trend/t/trend.jsonl>")]
+    [TestCase("merge", "valid", "<merge><store/run-7/shard-1><--out><store/run-7/merged><--trend><store/run-7/trend/t/trend.jsonl>")]
     public void A_shard_leaves_the_verdict_to_the_merge_of_this_runs_shards(string shard, string verdict, string arguments)
     {
         var (_, outputs) = Run(
@@ -152,9 +165,9 @@ public sealed class GitHubActionTests
         File.WriteAllText(Path.Combine(_runner.FullName, "step.sh"), $"export STEP=$$\n{command.Split("run: ")[1]}\n");
         File.WriteAllText(Path.Combine(_runner.FullName, "tool"), $"""
             #!/bin/bash
-            trap 'echo signal >> store/trend/kept/trend.jsonl' INT TERM
+            trap 'echo signal >> store/run-0/trend/kept/trend.jsonl' INT TERM
             kill -{signal} "$STEP"
-            for _ in $(seq 600); do [ -e store/trend/kept/trend.jsonl ] || sleep 0.05; done
+            for _ in $(seq 600); do [ -e store/run-0/trend/kept/trend.jsonl ] || sleep 0.05; done
             kill -TERM "$STEP"; sleep 0.3; exit 2
             """);
 
@@ -163,7 +176,7 @@ public sealed class GitHubActionTests
             "SYSTEM=a BUDGET=1 TREND=kept ARGUMENTS= env --default-signal=INT bash -e step.sh");
 
         Assert.That((exitCode, outputs), Is.EqualTo((2, "verdict=unknown\n")));
-        Assert.That(File.ReadAllText(Path.Combine(_runner.FullName, "store/trend/trend.jsonl")), Is.EqualTo("signal\n"));
+        Assert.That(File.ReadAllText(Path.Combine(_runner.FullName, "store/run-0/trend/kept/trend.jsonl")), Is.EqualTo("signal\n"));
         Assert.That(File.ReadAllText(Path.Combine(_runner.FullName, "kept/trend.jsonl")), Is.EqualTo("signal\n"));
     }
 
