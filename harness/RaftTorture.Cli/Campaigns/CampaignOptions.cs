@@ -98,6 +98,14 @@ internal sealed class CampaignOptions
         using var interrupt = new Interrupt(
             $"Stopping.{(plan.IsRetest ? "" : " Run the same command again to resume.")} Press Ctrl-C again to quit at once.");
         (plan, var fingerprint) = await identifyAsync(plan, interrupt.Token);
+
+        // The build is only partly known then, so a campaign that has begun would not be recognized, and could never resume.
+        if (interrupt.Token.IsCancellationRequested && (parsed.GetValue(Out) is not { } named || CampaignDirectory.Exists(named)))
+        {
+            output.WriteLine("? unknown: interrupted before the first test");
+            return ExitCode.Unknown;
+        }
+
         plan = isWhole || isPartOfValidation ? history.Continue(plan) : plan;
 
         // Only `merge` writes the trend of shards, because each has tested only a part.
