@@ -146,7 +146,7 @@ public sealed record CaseResult(int Case, Validity Validity)
 
         return failures is []
             ? TestResult.OfReplays(known, passes: whyNoPass is null ? 1 : 0, [], whyNoPass)
-            : TestResult.OfReplays(known, passes: 0, failures, whyNoPass: null);
+            : TestResult.OfReplays(known, passes: 0, failures.DistinctBy(failure => failure.Id), whyNoPass: null);
     }
 }
 

@@ -55,7 +55,6 @@ internal static class FindingGroups
         };
 
     /// <summary>Prefers a tested trigger, and then lockstep, whose timeline has every step that matters.</summary>
-    private static (bool, bool, bool, bool, int) RankAsExample(CampaignCase each, Occurrence seen) => (
-        seen.Trigger is not { IsTested: true }, seen.Rate is null, each.Method is not (Method.Rules or Method.Fuzz), seen.IsSecondary,
-        seen.Story.Count);
+    private static (bool, bool, bool, bool, bool, int) RankAsExample(CampaignCase each, Occurrence seen) =>
+        (seen.Trigger is not { IsTested: true }, each.IsComparison, seen.Rate is null, !each.IsSweep, seen.IsSecondary, seen.Story.Count);
 }

@@ -130,6 +130,19 @@ internal sealed class ReplayTests
         Assert.That(Counts(search, known).Select(result => (result.FailedAs, result.Passes)), Is.EqualTo([(failedAs, passes)]));
     }
 
+    [TestCase("E01", 4, 0)]
+    [TestCase(null, 0, 4)]
+    public void A_comparison_runs_a_rule_as_often_as_it_is_asked_to_and_nothing_else(string? mutant, int failures, int passes)
+    {
+        var (known, trials) = (OfRule(Rule.Find("durable-vote")!, trial: 0, passes: 4), 0);
+        var search = new RuleSearch(Three, [known.Rule!], [known], isComparison: true);
+
+        MemoryCluster.Sweep(search, _ => mutant is null ? Plain : Plain.With(mutant), Plain.Measure(), (_, _) => ++trials > 20);
+
+        var counts = Counts(search, known)[0];
+        Assert.That((counts.Failures, counts.Passes, trials), Is.EqualTo((failures, passes, 4)));
+    }
+
     [TestCaseSource(nameof(RuleNames))]
     public void A_finding_in_any_variant_of_a_rule_can_be_shown_to_be_fixed(string name)
     {

@@ -16,7 +16,7 @@ internal sealed class RuleSweep : Sweep
     {
         var rules = Rule.All.Where(rule => Plan.Rules?.Contains(rule.Name) ?? true)
             .OrderBy(rule => Case?.Tried.ToList().IndexOf(rule.Name));
-        var search = new RuleSearch(Plan, [.. rules], Replays);
+        var search = new RuleSearch(Plan, [.. rules], Replays, Case is { IsComparison: true });
         search.NotePassedEarlier(Case?.Passed ?? []);
         var services = (template.System is { } system ? system.ComposeNodes : SystemCatalog.ComposeNodesOf(Plan))?.Length;
         var but = services is null ? "" : $", but the Compose file has {services}";
@@ -87,7 +87,11 @@ internal sealed class RuleSweep : Sweep
         {
             Rate = new(1, 1 + tally.PassesOf(each.Number)),
         };
-        return Occurrences.FromRule(Kept(each.Trial), each, tally.Trigger, place).With(new("", Plan.Seed)
+
+        // A replay keeps the test of its finding, although each attempt has another number, so that their results add up.
+        var known = Replays?.FirstOrDefault(
+            test => RuleSearch.IsReplayOf(test, each) && Lockstep.Replays.IsSameFailure(test.Id, each.Failure.Id));
+        return Occurrences.FromRule(Kept(each.Trial), each, tally.Trigger, place).With(known ?? new("", Plan.Seed)
         {
             Method = Method.Rules,
             RuleName = each.Rule.Name,

@@ -96,7 +96,7 @@ internal sealed class EpisodeReplay
             .Select(finding => new TrialOutcome.Failed(triage.DoubtAbout(finding) ?? triage.IdOf(finding), finding.First.Observed.Harm));
         var whyIncomplete = _passed > 0 && !HasFailed ? _steps.WhyIncomplete : null;
         var whyNot = (Known[0].NeedsPowerCut ? _whyKilled : null) ?? whyIncomplete;
-        return TestResult.OfReplays(Known[0], whyNot is null ? _passed : 0, failures, whyNot ?? _whyNot);
+        return TestResult.OfReplays(Known[0], whyNot is null ? _passed : 0, failures.DistinctBy(each => each.Id), whyNot ?? _whyNot);
     }
 
     private void NoteNotTriggered(IReadOnlyList<EpisodeOutcome> outcomes)

@@ -43,8 +43,8 @@ public sealed record TestResult(string Subject, TrialOutcome Outcome)
     {
         if (passes > 0)
             yield return OfReplay(reproducer, new TrialOutcome.Passed(), passes);
-        foreach (var failure in failures.DistinctBy(each => each.Id))
-            yield return OfReplay(reproducer, failure);
+        foreach (var same in failures.GroupBy(each => each.Id))
+            yield return OfReplay(reproducer, same.First(), same.Count());
         if (whyNoPass is not null)
             yield return OfReplay(reproducer, new TrialOutcome.NotTriggered(whyNoPass));
     }

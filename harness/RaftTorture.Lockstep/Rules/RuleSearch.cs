@@ -11,7 +11,9 @@ namespace RaftTorture.Lockstep;
 /// reproduce there, it is reported together with the tests that preceded it.
 /// </remarks>
 /// <param name="replays">Known findings of these rules.</param>
-internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnlyList<Reproducer>? replays = null) : TrialSearch
+/// <param name="isComparison">Whether the replays only count failures, to compare two builds.</param>
+internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnlyList<Reproducer>? replays = null, bool isComparison = false)
+    : TrialSearch
 {
     /// <summary>A pass counts only when its cluster has stopped and the logs are checked, so a cluster must not live too long.</summary>
     private const int MaxTestsPerCluster = 8;
@@ -40,7 +42,8 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     private int _extraTrials;
     private bool _writesBack;
 
-    public ImmutableArray<RuleTally> Tallies { get; } = [.. rules.Select(rule => CreateTally(rule, plan, rules.Count, replays ?? []))];
+    public ImmutableArray<RuleTally> Tallies { get; } =
+        [.. rules.Select(rule => CreateTally(rule, plan, rules.Count, replays ?? [], isComparison))];
 
     /// <remarks>
     /// A failure is named after its rule only when the ledger is read, because later baselines decide whether the rule is to blame.
@@ -67,11 +70,18 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     public override IEnumerable<TestResult> ReplayResults => (replays ?? []).GroupBy(known => known.Test).SelectMany(same =>
     {
         var (known, tally) = (same.First(), TallyOf(same.First().Rule!));
-        var failures = Recorded.Where(each => each.Rule == known.Rule).Select(OutcomeOf);
+
+        // Outside a comparison, the tests after the first failure look for its cause, so they are no fair sample.
+        var failures = Recorded.Where(each => IsReplayOf(known, each)).Select(OutcomeOf);
+        failures = isComparison ? failures : failures.DistinctBy(failure => failure.Id);
         var whyKilled = same.Any(each => each.NeedsPowerCut) ? _whyKilled.GetValueOrDefault(tally.Rule) : null;
         var whyNotSetUp = tally.OutcomeOf(known.Trial) is { State: < RuleState.Held } outcome ? outcome.Why : null;
         return TestResult.OfReplays(known, whyKilled is null ? tally.PassesOf(known.Trial) : 0, failures, whyKilled ?? whyNotSetUp);
     });
+
+    /// <summary>Whether a failure is from the case of a rule that a known finding has, in any of its variants.</summary>
+    public static bool IsReplayOf(Reproducer known, RuleFailure failure) => failure.Rule == known.Rule
+        && (known.Trial is not { } trial || new RuleTest(failure.Rule, trial).Case == new RuleTest(failure.Rule, failure.Number).Case);
 
     /// <summary>The trial that failed, or the last one that was not set up; null if there is none.</summary>
     public string? ExplainingTrial(Rule rule) => UnconfirmedFailureOf(TallyOf(rule))?.Trial ?? _explaining.GetValueOrDefault(rule);
@@ -250,10 +260,14 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         return $"{outcome.State} at {earlier.EndNs / 1e9:0.0} s, {outcome.Why}";
     }
 
-    private static RuleTally CreateTally(Rule rule, Plan plan, int rules, IEnumerable<Reproducer> replays)
+    private static RuleTally CreateTally(Rule rule, Plan plan, int rules, IEnumerable<Reproducer> replays, bool isComparison)
     {
         var hasRivals = rules * MaxShareOfRule > 1;
-        var tally = new RuleTally(rule) { MaxSeconds = hasRivals ? MaxShareOfRule * plan.TimeLimitSeconds : double.PositiveInfinity };
+        var tally = new RuleTally(rule)
+        {
+            MaxSeconds = hasRivals ? MaxShareOfRule * plan.TimeLimitSeconds : double.PositiveInfinity,
+            CountsFailures = isComparison,
+        };
         foreach (var known in replays.Where(each => each.Rule == rule))
             tally.WantPasses(known.Trial, known.WantedPasses);
         return tally;

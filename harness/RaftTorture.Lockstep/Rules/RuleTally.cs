@@ -41,6 +41,11 @@ internal sealed class RuleTally(Rule rule)
     /// <summary>After its tests have taken this long, a failed setup is not retried. Each case still gets its first test.</summary>
     public double MaxSeconds { get; init; } = double.PositiveInfinity;
 
+    /// <summary>
+    /// Whether it only counts how often a known test fails. It then goes on after a failure, and does not look for its cause.
+    /// </summary>
+    public bool CountsFailures { get; init; }
+
     /// <summary>The real time that its tests have taken.</summary>
     public double Seconds { get; set; }
 
@@ -128,7 +133,7 @@ internal sealed class RuleTally(Rule rule)
     /// <param name="elapsedShare">The share of the sweep's time limit that has passed.</param>
     public (TrialChoice Choice, int Rank)? Next(double elapsedShare)
     {
-        if (_suspicion is { } suspicion)
+        if (_suspicion is { } suspicion && !CountsFailures)
         {
             var isWanted = suspicion.Passed + suspicion.Running < WantedBaselines && suspicion.Attempts < MaxAttempts;
             return isWanted ? (new TrialChoice(suspicion.Number, IsBaseline: true), -1)
@@ -188,7 +193,7 @@ internal sealed class RuleTally(Rule rule)
         variant.Passed += outcome.State == RuleState.Held ? 1 : 0;
         variant.Untestable += outcome.State == RuleState.Untestable || outcome.HasCrashed ? 1 : 0;
         variant.RuledOut += outcome.IsRuledOut ? 1 : 0;
-        variant.HasFailed |= outcome.State >= RuleState.FailedEarlier;
+        variant.Failed += outcome.State >= RuleState.FailedEarlier ? 1 : 0;
         variant.Inconclusive += outcome.IsInconclusive ? 1 : 0;
         if (outcome is { State: RuleState.NotTested, HasCrashed: false, IsInconclusive: false, IsCutShort: false })
             variant.SetupFailures.Add(outcome.Why);
@@ -231,9 +236,13 @@ internal sealed class RuleTally(Rule rule)
         ? Array.Find(_variants, each => each.Case == failed.Case && each.Passed > 0) ?? failed
         : failed;
 
-    private bool LacksPasses(Variant variant) =>
-        _failure is null && variant.Untestable - variant.RuledOut < FewAttempts && variant.Attempts < MaxAttempts * (variant.Passes + 1)
-        && variant.Passes + variant.Running < _variants.Where(each => StandInOf(each) == variant).Sum(each => each.Wanted);
+    private bool LacksPasses(Variant variant)
+    {
+        var results = variant.Passes + (CountsFailures ? variant.Failed : 0);
+        var isPossible = variant.Untestable - variant.RuledOut < FewAttempts && variant.Attempts < MaxAttempts * (results + 1);
+        var wanted = _variants.Where(each => StandInOf(each) == variant).Sum(each => each.Wanted);
+        return (_failure is null || CountsFailures) && isPossible && results + variant.Running < wanted;
+    }
 
     /// <summary>
     /// Ranks a variant: first attempts of each case come first, then retries of failed setups, and repeats of passes last.
@@ -245,12 +254,14 @@ internal sealed class RuleTally(Rule rule)
             return -1;
         if (LacksPasses(variant))
             return variant.Attempts;
+        if (CountsFailures && ofCase.All(each => each.Wanted == 0))
+            return null;
 
         // Variants of a case take turns, because one pass is enough. Ruling a situation out needs all variants, but a replay needs only
         // one.
         var ruledOut = Array.FindAll(ofCase, each => each.RuledOut > 0);
         var mustWait = ruledOut is [] ? ofCase.Any(each => each.Running > 0) : variant.Running > 0;
-        if (mustWait || ofCase.Any(each => each.HasFailed) || ruledOut.Any(each => each.Wanted > 0))
+        if (mustWait || ofCase.Any(each => each.Failed > 0) || ruledOut.Any(each => each.Wanted > 0))
             return null;
         if (variant.Untestable >= FewAttempts || variant.RuledOut > 0 || variant.Inconclusive > FewAttempts)
             return null;
@@ -340,7 +351,7 @@ internal sealed class RuleTally(Rule rule)
 
         public int Untestable { get; set; }
 
-        public bool HasFailed { get; set; }
+        public int Failed { get; set; }
 
         public bool IsWithdrawn { get; set; }
 
