@@ -9,6 +9,8 @@ namespace RaftTorture.NUnit;
 /// <summary>Succeeds if a history is proved linearizable. It fails if the check reaches a limit, and the message says so.</summary>
 public sealed class LinearizableConstraint : Constraint
 {
+    private static readonly TimeSpan ExcerptTimeLimit = TimeSpan.FromSeconds(10);
+
     private readonly IChecker _checker;
     private readonly string _model;
     private TimeSpan _timeLimit = TimeSpan.FromSeconds(60);
@@ -59,14 +61,30 @@ public sealed class LinearizableConstraint : Constraint
         if (events.Count == 0)
             throw new ArgumentException("the history is empty, so it proves nothing: record some calls", nameof(actual));
         var watch = Stopwatch.StartNew();
-        var verdict = _checker.Check(Prepare(events), new CheckLimits(_bytes, () => watch.Elapsed > _timeLimit));
+        var prepared = Prepare(events);
+        var verdict = _checker.Check(prepared, new CheckLimits(_bytes, () => watch.Elapsed > _timeLimit));
 
         // These throw, because Is.Not would turn a failed result into a passed test.
         if (verdict.Validity == Validity.Valid && WhyUntested(verdict, events) is { } why)
             throw new ArgumentException(why, nameof(actual));
         if (verdict.Validity == Validity.Unknown && FollowsOperator)
             throw new global::NUnit.Framework.AssertionException($"unknown: {verdict.Summary}");
-        return new LinearizableResult(this, actual, verdict);
+        return new LinearizableResult(this, actual, verdict) { Shorten = violation => Shorten(prepared, violation.FirstImpossible) };
+    }
+
+    private IReadOnlyList<HistoryEvent>? Shorten(IReadOnlyList<HistoryEvent> events, HistoryEvent impossible)
+    {
+        var watch = Stopwatch.StartNew();
+        return Excerpt.Find([.. events.Where(e => e.Index <= impossible.Index)], Check);
+
+        // Each check has its own short limit, because a checker spends what is left on an explanation.
+        Validity Check(IReadOnlyList<HistoryEvent> some)
+        {
+            if (watch.Elapsed > ExcerptTimeLimit)
+                return Validity.Unknown;
+            var end = watch.Elapsed + (ExcerptTimeLimit / 40);
+            return _checker.Check(some, new CheckLimits(_bytes, () => watch.Elapsed > end)).Validity;
+        }
     }
 
     /// <summary>
@@ -103,19 +121,36 @@ internal sealed class LinearizableResult(IConstraint constraint, object? actual,
 {
     private const double NanosecondsPerMillisecond = 1e6;
 
+    /// <summary>Longer evidence is shortened.</summary>
+    private const int MaxEvents = 12;
+
+    /// <summary>Returns fewer events that contradict each other; null if it finds none.</summary>
+    public Func<Violation, IReadOnlyList<HistoryEvent>?> Shorten { get; init; } = _ => null;
+
     public override void WriteActualValueTo(MessageWriter writer)
     {
         writer.Write($"{verdict.Validity.ToString().ToLowerInvariant()}: {verdict.Summary}");
-        foreach (var e in Evidence(verdict))
+        foreach (var line in Evidence(Deciding(verdict)))
         {
             writer.WriteLine();
-            writer.Write($"    {Line(e)}");
+            writer.Write($"    {line}");
         }
     }
 
-    /// <summary>The evidence of the part that decided the verdict, because the summary comes from it too.</summary>
-    private static IEnumerable<HistoryEvent> Evidence(Verdict verdict) =>
-        verdict.Parts.FirstOrDefault(part => part.Validity == verdict.Validity) is { } part ? Evidence(part) : verdict.Evidence;
+    /// <summary>The part that decided the verdict. The summary comes from it too.</summary>
+    private static Verdict Deciding(Verdict verdict) =>
+        verdict.Parts.FirstOrDefault(part => part.Validity == verdict.Validity) is { } part ? Deciding(part) : verdict;
+
+    private IEnumerable<string> Evidence(Verdict part)
+    {
+        var events = part.Evidence;
+        var isLong = part.Violation is { CoreCount: > MaxEvents / 2 };
+        if (isLong && Shorten(part.Violation!) is { Count: <= MaxEvents } few)
+            return few.Select(Line).Prepend("these operations alone contradict each other:");
+        if (events.Count <= MaxEvents)
+            return events.Select(Line);
+        return events.TakeLast(MaxEvents / 2).Select(Line).Prepend($"the proof has {events.Count} events, and ends with these:");
+    }
 
     private static string Line(HistoryEvent e)
     {

@@ -1,3 +1,4 @@
+using System.Reflection;
 using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.NUnit;
@@ -37,28 +38,24 @@ public sealed class RecordedCall
     /// <summary>The result is unknown: the call may have happened, may still happen, or may never happen.</summary>
     public void Unknown(string reason) => End(_invocation with { Type = EventType.Info, Error = reason });
 
-    internal void EndCas(bool succeeded)
+    internal void EndCas(object? result)
     {
+        if (result is not bool succeeded)
+            throw new ArgumentException($"a compare-and-set must return a bool, not {result?.GetType().Name ?? "null"}");
         if (succeeded)
             Ok();
         else
             Miss();
     }
 
-    internal void Ending(Action act, Action ended) => Ending(
-        () =>
-        {
-            act();
-            return 0;
-        },
-        _ => ended());
-
-    internal T Ending<T>(Func<T> act, Action<T> ended)
+    /// <summary>Runs the operation, and ends the call when it returns, or when the task that it returns completes.</summary>
+    /// <param name="end">Ends the call with its result; null if the result does not matter.</param>
+    internal T Run<T>(Func<T> operation, Action<object?>? end)
     {
-        T answer;
+        T result;
         try
         {
-            answer = act();
+            result = operation();
         }
         catch (Exception thrown)
         {
@@ -66,8 +63,69 @@ public sealed class RecordedCall
             throw;
         }
 
-        ended(answer);
-        return answer;
+        var type = typeof(T);
+        if (end is null && result is Task task && type == typeof(Task))
+            return (T)(object)AwaitAsync(task);
+        if (end is null && result is ValueTask valueTask)
+            return (T)(object)new ValueTask(AwaitAsync(valueTask.AsTask()));
+        if (ValueOf.IsMadeFrom(type, typeof(Task<>)))
+            return Invoke(nameof(AwaitResultAsync));
+        if (ValueOf.IsMadeFrom(type, typeof(ValueTask<>)))
+            return Invoke(nameof(AwaitValueAsync));
+        EndWith(result, end);
+        return result;
+
+        // Overloads for Task and ValueTask would make every async lambda ambiguous before C# 13.
+        T Invoke(string method) => (T)typeof(RecordedCall).GetMethod(method, BindingFlags.Instance | BindingFlags.NonPublic)!
+            .MakeGenericMethod(type.GenericTypeArguments).Invoke(this, [result, end])!;
+    }
+
+    private async Task AwaitAsync(Task task)
+    {
+        try
+        {
+            await task.ConfigureAwait(false);
+        }
+        catch (Exception thrown)
+        {
+            Unknown(thrown.Message);
+            throw;
+        }
+
+        Ok();
+    }
+
+    private Task<T> AwaitResultAsync<T>(Task<T> task, Action<object?>? end) => AwaitValueAsync(new ValueTask<T>(task), end).AsTask();
+
+    private async ValueTask<T> AwaitValueAsync<T>(ValueTask<T> task, Action<object?>? end)
+    {
+        T result;
+        try
+        {
+            result = await task.ConfigureAwait(false);
+        }
+        catch (Exception thrown)
+        {
+            Unknown(thrown.Message);
+            throw;
+        }
+
+        EndWith(result, end);
+        return result;
+    }
+
+    private void EndWith(object? result, Action<object?>? end)
+    {
+        if (result?.GetType().GetMethod(nameof(Task.GetAwaiter), Type.EmptyTypes) is not null)
+        {
+            throw new ArgumentException(
+                $"the {_invocation.F} returned a {result.GetType().Name}: await it in an async lambda, and return its result");
+        }
+
+        if (end is null)
+            Ok();
+        else
+            end(result);
     }
 
     private void End(HistoryEvent completion)

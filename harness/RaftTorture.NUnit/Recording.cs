@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.NUnit;
@@ -50,24 +51,38 @@ public sealed class Recording
     public RecordedClient Client() => new(this);
 
     /// <summary>Runs and records a read. If it throws, its result is unknown.</summary>
+    /// <returns>What the read returns. A <c>Task</c> or <c>ValueTask</c> is recorded until it completes: await the returned one.</returns>
     public T Read<T>(string? key, Func<T> read)
     {
         var call = Begin("read", key);
-        return call.Ending(read, seen => call.Ok(seen));
+        return call.Run(read, call.Ok);
     }
 
     /// <summary>Runs and records a write. If it throws, its result is unknown.</summary>
+    /// <exception cref="ArgumentException">The action is <c>async void</c>, so its end cannot be observed.</exception>
     public void Write(string? key, object? value, Action write)
     {
-        var call = Begin("write", key, value);
-        call.Ending(write, call.Ok);
+        if (write.Method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false))
+            throw new ArgumentException("the write is async void, so its end cannot be recorded: return a Task", nameof(write));
+        Write(key, value, () =>
+        {
+            write();
+            return 0;
+        });
     }
 
+    /// <summary>Runs and records a write that returns something, as an async lambda does. If it throws, its result is unknown.</summary>
+    /// <returns>What the write returns. A <c>Task</c> or <c>ValueTask</c> is recorded until it completes: await the returned one.</returns>
+    public T Write<T>(string? key, object? value, Func<T> write) => Begin("write", key, value).Run(write, end: null);
+
     /// <summary>Runs and records a compare-and-set, which returns whether it succeeded. If it throws, its result is unknown.</summary>
-    public bool Cas(string? key, object? expected, object? next, Func<bool> cas)
+    public bool Cas(string? key, object? expected, object? next, Func<bool> cas) => Cas<bool>(key, expected, next, cas);
+
+    /// <summary>Runs a compare-and-set, and records it until its <c>Task</c> or <c>ValueTask</c> of <c>bool</c> completes.</summary>
+    public T Cas<T>(string? key, object? expected, object? next, Func<T> cas)
     {
         var call = Begin("cas", key, new[] { expected, next });
-        return call.Ending(cas, call.EndCas);
+        return call.Run(cas, call.EndCas);
     }
 
     internal ProcessId NewProcess()

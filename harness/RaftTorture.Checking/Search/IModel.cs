@@ -9,6 +9,7 @@ namespace RaftTorture.Checking.Models;
 /// The sequential specification of an object, against which histories are checked. To add a model, write a readonly struct with
 /// <see cref="Name"/>, <see cref="Initial"/> and <see cref="Step"/>, and add a line to <see cref="ModelCatalog"/>.
 /// </summary>
+/// <typeparam name="TState">Immutable, and equal if its content is. A check throws if it finds that this is not so.</typeparam>
 public interface IModel<TState>
     where TState : notnull, IEquatable<TState>
 {

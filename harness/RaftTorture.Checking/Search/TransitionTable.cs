@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Core;
+using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Models;
 
 namespace RaftTorture.Checking.Search;
@@ -19,6 +20,9 @@ internal sealed class TransitionTable<TModel, TState>
 
     /// <summary>The maximum initial capacity. It holds the transitions of a short history without growing.</summary>
     private const int MostAtFirst = 256;
+
+    /// <summary>The equality of states is tested until the search has found this many. That doubles the cost of a step.</summary>
+    private const int MaxProbedStates = 64;
 
     private readonly ModelHistory _history;
     private readonly SearchBudget _budget;
@@ -61,12 +65,32 @@ internal sealed class TransitionTable<TModel, TState>
     private int Ask(int state, int operation)
     {
         var call = _history.Calls[operation];
-        if (!TModel.Step(_states[state], call, out var after))
+        var isProbed = _states.Count <= MaxProbedStates;
+        var before = _states[state];
+        var hash = isProbed ? before.GetHashCode() : 0;
+        if (!TModel.Step(before, call, out var after))
             return Impossible;
-        var next = after.Equals(_states[state]) ? state : NumberOf(after);
+        if (isProbed && before.GetHashCode() != hash)
+            throw new InvalidOperationException($"the model {TModel.Name} changes its state in place in {call.F}: return a new state");
+        if (after.Equals(before))
+            return state;
+        if (isProbed && _budget.IsInTime())
+            RequireValueEquality(before, call, after);
+        var next = NumberOf(after);
         if (next != state && next != Impossible && _history.IsReadOnly[operation])
             throw new InvalidOperationException($"the model {TModel.Name} says that {call.F} is read-only, but it changed the state");
         return next;
+    }
+
+    /// <summary>Repeats a step. If states are compared by reference, the search recognises none, and runs into its time limit.</summary>
+    private static void RequireValueEquality(TState before, Call call, TState after)
+    {
+        if (TModel.Step(before, call, out var again) && after.Equals(again) && after.GetHashCode() == again.GetHashCode())
+            return;
+        throw new InvalidOperationException(
+            $"the state of the model {TModel.Name} lacks value equality: the same {call.F} gave two different {typeof(TState).Name}. "
+            + "Arrays, lists and immutable collections compare by reference, also within a record: use Value, ValueBag or ValueMap, "
+            + "or implement Equals and GetHashCode");
     }
 
     private int NumberOf(TState state)

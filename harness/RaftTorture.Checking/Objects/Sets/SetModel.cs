@@ -58,8 +58,8 @@ public readonly struct SetModel : IModel<ValueBag>
             return e;
         var spelled = e.Value switch
         {
-            Value.Text { Content: "true" } => Present,
-            Value.Text { Content: "false" } => Absent,
+            Value.Text { Content: "true" or "True" } => Present,
+            Value.Text { Content: "false" or "False" } => Absent,
             var other => other,
         };
         return Spellings.Require(e, spelled is Value.Number { Content: 0 or 1 }, "true or false") with { Value = spelled };
