@@ -12,10 +12,6 @@ internal sealed record MutantChoice(NodeHooks Hooks, IReadOnlyList<string> NodeA
     private const string Variable = "RAFTTORTURE_MUTANT";
     private const string Option = "--mutant";
 
-    /// <summary>Earlier names, which still work.</summary>
-    private const string OldVariable = "RAFTTORTURE_ANIMAL";
-    private const string OldOption = "--animal";
-
     /// <summary>The harness's exit code for invalid arguments.</summary>
     public const int Unknown = 254;
 
@@ -23,9 +19,8 @@ internal sealed record MutantChoice(NodeHooks Hooks, IReadOnlyList<string> NodeA
     /// <exception cref="FormatException">The mutant is unknown. The message lists the valid ids.</exception>
     public static MutantChoice Of(IReadOnlyList<string> arguments)
     {
-        var place = arguments.Index().FirstOrDefault(argument => argument.Item is Option or OldOption, (Index: arguments.Count, Item: "")).Index;
-        var id = place < arguments.Count ? arguments.ElementAtOrDefault(place + 1)
-            : Environment.GetEnvironmentVariable(Variable) ?? Environment.GetEnvironmentVariable(OldVariable);
+        var place = arguments.TakeWhile(argument => argument != Option).Count();
+        var id = place < arguments.Count ? arguments.ElementAtOrDefault(place + 1) : Environment.GetEnvironmentVariable(Variable);
         if (id is null && arguments.Contains("--help"))
             return new MutantChoice(new NodeHooks(), arguments); // The help needs no mutant.
         var mutant = MutantCatalog.FindForRealRun(id) ?? throw new FormatException(

@@ -103,7 +103,7 @@ public sealed partial class CommandLinesTests
         parsed.Tokens.TakeWhile(token => token.Type != TokenType.DoubleDash).Where((token, i) =>
             token.Type == TokenType.Argument && token.Value.StartsWith('-') && (i == 0 || parsed.Tokens[i - 1].Type != TokenType.Option)).Select(token => token.Value);
 
-    /// <summary>As in <c>zoo shrink --seed</c>.</summary>
+    /// <summary>As in <c>mutants shrink --seed</c>.</summary>
     private static IEnumerable<string> SpellingsOf(Command command, string path) =>
     [
         path,

@@ -6,7 +6,7 @@ public class ExploreCommandTests
     [Test]
     public async Task A_violation_is_printed_with_the_steps_that_lead_to_it()
     {
-        var answer = await Invocation.OfAsync("explore", "--world", "votes", "--animal", "E09");
+        var answer = await Invocation.OfAsync("explore", "--world", "votes", "--mutant", "E09");
 
         Assert.That(answer.ExitCode, Is.EqualTo(ExitCode.Invalid));
         Assert.That(answer.Output, Does.Contain("ElectionSafety: n1 and n3 both lead term 1").And.Contain("   1. n1 starts an election"));
@@ -23,7 +23,7 @@ public class ExploreCommandTests
         Assert.That(answer.Output, Does.Contain(words).And.Match("[0-9]+ states, depth [0-9]+"));
     }
 
-    [TestCase("explore --animal unicorn", "unicorn")]
+    [TestCase("explore --mutant unicorn", "unicorn")]
     [TestCase("explore --world narnia", "narnia")]
     [TestCase("explore --nodes 7", "--nodes 7 is not between 1 and 6")]
     public async Task Bad_arguments_are_reported(string line, string complaint)

@@ -37,7 +37,7 @@ public class ReplayAndShrinkTests
     [Test]
     public async Task A_finding_is_shrunk_to_a_plan_that_reproduces_it()
     {
-        var shrunk = await Invocation.OfAsync("shrink", "2", "--animal", "D01", "--out", In("small.yaml"));
+        var shrunk = await Invocation.OfAsync("shrink", "2", "--mutant", "D01", "--out", In("small.yaml"));
         var again = await Invocation.OfAsync("replay", In("small.yaml"));
 
         Assert.That(shrunk.ExitCode, Is.EqualTo(ExitCode.Invalid), shrunk.Error);

@@ -23,7 +23,7 @@ public class SimulationCommandTests
     [Test]
     public async Task A_mutant_is_found_and_the_command_that_shrinks_it_is_printed()
     {
-        var answer = await Invocation.OfAsync("sim", "--test-count", "4", "--animal", "D01");
+        var answer = await Invocation.OfAsync("sim", "--test-count", "4", "--mutant", "D01");
 
         Assert.That(answer.ExitCode, Is.EqualTo(ExitCode.Invalid));
         Assert.That(answer.Output, Does.Contain("seed 2: Invariant").And.Contain("4 of 4 runs have a finding").And.Contain("raft-torture shrink 1 --mutant D01").And.Contain("raft-torture cause 1 --mutant D01"));
@@ -103,7 +103,7 @@ public class SimulationCommandTests
     [Test, Slow]
     public async Task The_kill_matrix_has_a_line_for_each_mutant_and_one_for_correct_nodes()
     {
-        var answer = await Invocation.OfAsync("zoo", "--test-count", "1");
+        var answer = await Invocation.OfAsync("mutants", "--test-count", "1");
 
         Assert.That(answer.Output, Does.Contain("| none | 0 of 1 |"));
         Assert.That(MutantCatalog.All.Select(mutant => $"| {mutant.Id} |").Where(line => !answer.Output.Contains(line, StringComparison.Ordinal)), Is.Empty);
@@ -112,7 +112,7 @@ public class SimulationCommandTests
     [Test, Slow]
     public async Task A_mutant_that_was_found_often_enough_is_not_run_again()
     {
-        var answer = await Invocation.OfAsync("zoo", "--animal", "D01", "--enough", "3");
+        var answer = await Invocation.OfAsync("mutants", "--mutant", "D01", "--enough", "3");
 
         Assert.That(answer.ExitCode, Is.EqualTo(ExitCode.Valid), answer.Output);
         Assert.That(answer.Output, Does.Contain("| none | 0 of 10 |").And.Match(@"\| D01 \| \d+ of 10 \|"));
@@ -120,11 +120,11 @@ public class SimulationCommandTests
     }
 
     [TestCase("sim --test-count 0", "--test-count 0 runs nothing")]
-    [TestCase("sim --animal unicorn", "unicorn")]
+    [TestCase("sim --mutant unicorn", "unicorn")]
     [TestCase("sim --points --explore-new", "give one of them")]
     [TestCase("replay 1 --strike nonsense", "seed 1 has no strike 'nonsense'")]
-    [TestCase("zoo --test-count 0", "--test-count 0 runs nothing")]
-    [TestCase("zoo --enough 0", "--enough 0 finds nothing")]
+    [TestCase("mutants --test-count 0", "--test-count 0 runs nothing")]
+    [TestCase("mutants --enough 0", "--enough 0 finds nothing")]
     public async Task Bad_arguments_are_reported(string line, string complaint)
     {
         var answer = await Invocation.OfAsync(line.Split(' '));

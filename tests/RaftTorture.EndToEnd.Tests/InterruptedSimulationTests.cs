@@ -10,8 +10,8 @@ namespace RaftTorture.EndToEnd.Tests;
 public sealed class InterruptedSimulationTests
 {
     [TestCase("sim --test-count 1000000", "0 of ", "interrupted: ")]
-    [SlowCase("zoo --mutant E01 --enough 100000 --time-limit 100000", "| E01 | ", "interrupted: ")] // It finishes a round of each mutant.
-    [SlowCase("zoo shrink", "mutants were found within 200 seeds", "interrupted: ")]
+    [SlowCase("mutants --mutant E01 --enough 100000 --time-limit 100000", "| E01 | ", "interrupted: ")] // It finishes its round.
+    [SlowCase("mutants shrink", "mutants were found within 200 seeds", "interrupted: ")]
     [TestCase(
         "explore --world figure8 --terms 9 --time-limit 100000", " states, depth ", "not searched completely, no invariant broke so far")]
     [SlowCase("points --world local", "start: ", "interrupted before there was a result")]

@@ -16,21 +16,19 @@ public class MutantNodeTests
         Assert.That(error.TrimEnd(), Does.StartWith(complaint).And.Contains("E01 ").And.Not.Contains('\n'));
     }
 
-    [TestCase("--mutant")]
-    [TestCase("--animal", Description = "its name in version 0.1.0")]
-    public async Task The_other_arguments_are_passed_to_the_node(string option)
+    [Test]
+    public async Task The_other_arguments_are_passed_to_the_node()
     {
-        var (exitCode, error) = await RunAsync([option, "D01", "--id", "n1", "--no-such-option"]);
+        var (exitCode, error) = await RunAsync(["--mutant", "D01", "--id", "n1", "--no-such-option"]);
 
         Assert.That(exitCode, Is.EqualTo(2));
         Assert.That(error, Does.Contain("--no-such-option: unknown option").And.Not.Contain("--id"));
     }
 
-    [TestCase("RAFTTORTURE_MUTANT")]
-    [TestCase("RAFTTORTURE_ANIMAL", Description = "its name in version 0.1.0")]
-    public async Task The_mutant_can_be_chosen_by_an_environment_variable(string variable)
+    [Test]
+    public async Task The_mutant_can_be_chosen_by_an_environment_variable()
     {
-        var (exitCode, error) = await RunAsync(["--no-such-option"], (variable, "D01"));
+        var (exitCode, error) = await RunAsync(["--no-such-option"], ("RAFTTORTURE_MUTANT", "D01"));
 
         Assert.That(exitCode, Is.EqualTo(2));
         Assert.That(error, Does.Contain("--no-such-option: unknown option"));

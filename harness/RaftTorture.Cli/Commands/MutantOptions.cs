@@ -7,10 +7,6 @@ namespace RaftTorture.Cli.Commands;
 /// <summary>The option that names mutants by their ids.</summary>
 internal static class MutantOptions
 {
-    /// <summary>The former flag and command for mutants, which still work.</summary>
-    public const string OldFlag = "--animal";
-    public const string OldCommand = "zoo";
-
     /// <param name="usual">Which nodes run by default, as the help shows it.</param>
     public static Option<string?> One(string usual) =>
         Create<string?>($"Run a mutant, which is a node with a known bug. `raft-torture mutants list` shows all. Default: {usual}.");
@@ -31,7 +27,7 @@ internal static class MutantOptions
 
     private static Option<T> Create<T>(string description)
     {
-        var option = new Option<T>(MutantArgument.Flag, OldFlag) { Description = description, HelpName = "ID" };
+        var option = new Option<T>(MutantArgument.Flag) { Description = description, HelpName = "ID" };
         option.AcceptOnlyFromAmong([.. MutantCatalog.All.Select(each => each.Id)]);
         return option;
     }

@@ -18,17 +18,14 @@ public static class MutantsCommand
             "Stop running a mutant once this many random runs, or this many guided runs, have found it.", 5, "finds nothing");
         var seconds = CommonOptions.AtLeastOne("--time-limit", "Seconds after which no new round of 10 seeds starts.", 600, "leaves no time");
         var randomOnly = new Option<bool>("--random-only") { Description = "Skip the guided runs." };
-        var exploresNew = CommonOptions.Guided();
-        exploresNew.Hidden = true; // Earlier versions needed this for guided runs.
         var chosen = MutantOptions.Several();
         var command = new DocumentedCommand("mutants",
             "Mutation testing: simulate nodes with known bugs, with correct nodes as a control, and show which bugs are found.")
         {
             new Example("raft-torture mutants --time-limit 60", "Runs all mutants for a minute."),
             new Example("raft-torture mutants --mutant C01 E01", "Runs two of them until each is found 5 times."),
-            { "Options", seed, runs, enough, seconds, randomOnly, exploresNew, chosen },
+            { "Options", seed, runs, enough, seconds, randomOnly, chosen },
         };
-        command.Aliases.Add(MutantOptions.OldCommand);
         command.SetAction((parsed, _) =>
         {
             var limits = new KillLimits(parsed.GetValue(runs), parsed.GetValue(enough), TimeSpan.FromSeconds(parsed.GetValue(seconds)));

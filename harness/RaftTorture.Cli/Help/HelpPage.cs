@@ -109,7 +109,7 @@ internal sealed class HelpPage(TextWriter output, int width)
         return argument.Arity.MinimumNumberOfValues == 0 ? $"[{repeated}]" : repeated;
     }
 
-    /// <summary>An option's short alias, name and value. Former names still work, but are not shown.</summary>
+    /// <summary>An option's short alias, name and value. Other tools' names for it are not shown.</summary>
     private static string LabelOf(Option option)
     {
         var letter = option.Aliases.FirstOrDefault(alias => alias.Length == 2);

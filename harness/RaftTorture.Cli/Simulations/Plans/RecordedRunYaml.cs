@@ -18,7 +18,7 @@ internal static class RecordedRunYaml
 {
     private const string MutantField = "mutant";
 
-    /// <summary>The name in files of version 0.1.0. It is written too, for programs that read it.</summary>
+    /// <summary>The name in files of version 0.1.0.</summary>
     private const string OldMutantField = "animal";
 
     private const string Recorded = "recorded";
@@ -29,11 +29,7 @@ internal static class RecordedRunYaml
     {
         var root = new YamlMappingNode();
         if (mutant is not null)
-        {
             root.Add(MutantField, mutant.Id);
-            root.Add(OldMutantField, mutant.Id);
-        }
-
         foreach (var (name, value) in new YamlRecordWriter(SimulationScalars.Instance).Write(result.Plan))
             root.Add(name, value);
         var recorded = new YamlMappingNode
