@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using RaftTorture.Checking.Core;
 using RaftTorture.Checking.Results;
 
@@ -55,56 +54,47 @@ internal sealed class KeyCalls
         var all = Pairing.Pair(history, deadline);
         if (HaveOneKey(all, deadline))
             return [new KeyCalls(all[0].Key, all, deadline)];
-        var keys = new List<(string? Key, List<Call> Calls)>();
-        var known = new Dictionary<string, List<Call>>();
-        var (nameless, latest, latestKey) = ((List<Call>?)null, (List<Call>?)null, (string?)null);
-        foreach (var call in all)
-        {
-            deadline.Tick();
-            if (latest is null || !ReferenceEquals(call.Key, latestKey))
-            {
-                ref var calls = ref nameless;
-                latestKey = call.Key;
-                if (latestKey is not null)
-                    calls = ref CollectionsMarshal.GetValueRefOrAddDefault(known, latestKey, out _);
-                if (calls is null)
-                    keys.Add((latestKey, calls = []));
-                latest = calls;
-            }
-
-            latest.Add(call);
-        }
-
-        return [.. keys.Select(key => new KeyCalls(key.Key, key.Calls, deadline))];
+        var keys = deadline.Watch(all).GroupBy(call => call.Key);
+        return [.. keys.Select(key => new KeyCalls(key.Key, [.. key], deadline))];
     }
 
     /// <summary>Treats all calls as operations on one object, whatever their keys.</summary>
     /// <exception cref="DeadlineException">The time limit was reached.</exception>
-    public static KeyCalls OfOneObject(IReadOnlyList<HistoryEvent> history, Deadline deadline) => new(key: null, Pairing.Pair(history, deadline), deadline);
+    public static KeyCalls OfOneObject(IReadOnlyList<HistoryEvent> history, Deadline deadline) =>
+        new(key: null, Pairing.Pair(history, deadline), deadline);
 
-    private static bool HaveOneKey(Call[] calls, Deadline deadline) => calls.Length > 0 && deadline.InParts(calls.Length, WorthAPart, (from, to, part) =>
+    private static bool HaveOneKey(Call[] calls, Deadline deadline)
     {
-        while (from < to && ReferenceEquals(calls[from].Key, calls[0].Key))
-        {
-            part.Tick();
-            from++;
-        }
+        return calls.Length > 0 && deadline.InParts(calls.Length, WorthAPart, HaveFirstKey).All(isOnlyKey => isOnlyKey);
 
-        return from == to;
-    }).All(isOnlyKey => isOnlyKey);
+        bool HaveFirstKey(int from, int to, Deadline part)
+        {
+            for (var i = from; i < to; i++)
+            {
+                part.Tick();
+                if (!ReferenceEquals(calls[i].Key, calls[0].Key))
+                    return false;
+            }
+
+            return true;
+        }
+    }
 
     private (int Ok, int Misses, int Unknown, Call? LastToEnd) Count(int from, int to, Deadline deadline)
     {
-        var (ok, misses, unknown, last) = (0, 0, 0, (Call?)null);
+        int ok = 0, misses = 0, unknown = 0;
+        Call? last = null;
         for (var i = from; i < to; i++)
         {
             deadline.Tick();
             var call = Calls[i];
-            unknown += call.IsUnknown ? 1 : 0;
+            if (call.IsUnknown)
+                unknown++;
             if (!call.IsOk && !call.IsCasMiss)
                 continue;
             ok++;
-            misses += call.IsOk ? 0 : 1;
+            if (call.IsCasMiss)
+                misses++;
             if (last is null || call.CompletedAt > last.CompletedAt)
                 last = call;
         }

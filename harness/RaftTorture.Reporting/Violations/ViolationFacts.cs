@@ -26,12 +26,10 @@ public static class ViolationFacts
     /// <param name="withOrder">Whether to give the length of the longest order. The page has it above the order itself.</param>
     public static IEnumerable<(string Name, string Value)> Of(Violation violation, bool withOrder = true)
     {
-        var core = $"{violation.CoreCount:#,0} operations";
-        if (violation.Core.Count > CoreRow.MostShown)
-            core += $", of which {CoreRow.MostShown} are shown: the impossible one, and the last ones before it";
-        yield return ("core", violation.CoreCount == 1 ? "1 operation, which is impossible whatever the others did" : violation.IsMinimal ? $"{core}, all necessary for the contradiction" : $"{core}, perhaps more than necessary: a limit was reached");
+        yield return ("core", DescribeCore(violation));
         var first = violation.FirstImpossible;
-        yield return ("first impossible", $"event {first.Index}{(first.TimeNs == 0 ? "" : $", at {Duration.Moment(first.TimeNs)}")}");
+        var time = first.TimeNs == 0 ? "" : $", at {Duration.Moment(first.TimeNs)}";
+        yield return ("first impossible", $"event {first.Index}{time}");
         if (violation.LeastK is { } k)
             yield return ("k-atomicity", $"at least {k}: at best, reads return one of the last {k} values");
         if (violation.StaleMs is > 0 and var staleMs)
@@ -47,6 +45,17 @@ public static class ViolationFacts
             });
     }
 
+    private static string DescribeCore(Violation violation)
+    {
+        if (violation.CoreCount == 1)
+            return "1 operation, which is impossible whatever the others did";
+        var core = $"{violation.CoreCount:#,0} operations";
+        if (violation.Core.Count > CoreRow.MostShown)
+            core += $", of which {CoreRow.MostShown} are shown: the impossible one, and the last ones before it";
+        var need = violation.IsMinimal ? "all necessary for the contradiction" : "perhaps more than necessary: a limit was reached";
+        return $"{core}, {need}";
+    }
+
     /// <summary>
     /// Says what contradicts the forced intervals: an operation within one that has another value, or two intervals that overlap.
     /// </summary>
@@ -54,10 +63,7 @@ public static class ViolationFacts
     {
         foreach (var forced in violation.Forced.Take(MostForced))
         {
-            var within = violation.Core.FirstOrDefault(operation => operation.Completion is { Type: EventType.Ok } done
-                && operation.Invocation.Index > (forced.From?.Index ?? -1)
-                    && done.Index < forced.Until.Index && $"{done.Value}" != forced.Value);
-            if (within is var (invocation, completion, _))
+            if (violation.Core.FirstOrDefault(operation => Contradicts(operation, forced)) is var (invocation, completion, _))
                 return $"but within that time, process {invocation.Process} completed {OperationWords.Cut(invocation, completion)}";
         }
 
@@ -67,6 +73,15 @@ public static class ViolationFacts
             1 => "but the other operations need another value within that time",
             _ => "but these times overlap, or the other operations need another value within them",
         };
+    }
+
+    private static bool Contradicts(CoreOperation operation, ForcedInterval forced)
+    {
+        if (operation.Completion is not { Type: EventType.Ok } done)
+            return false;
+        var startsWithin = forced.From is null || operation.Invocation.Index > forced.From.Index;
+        var endsWithin = done.Index < forced.Until.Index;
+        return startsWithin && endsWithin && $"{done.Value}" != forced.Value;
     }
 
     /// <summary>A time relative to the first impossible event, such as "−1.5 ms".</summary>

@@ -146,12 +146,10 @@ internal sealed record InterpretedAnswer(Completion? Completion, string? Elsewhe
             return new InterpretedAnswer(Unclear(operation, $"no rule for the answer {words}"));
         if (rule.When.IsUndecidedBy(answer))
             return new InterpretedAnswer(Unreadable(operation, $"the answer {words}"), null, index + 1);
-        return rule.Then == Meaning.Redirect
-            ? new InterpretedAnswer(null, rule.Value?.From(answer) ?? answer.Location?.OriginalString, index + 1)
-            : new InterpretedAnswer(ResultOf(form.Syntax, rule, operation, answer, words), null, index + 1)
-            {
-                Reference = rule.Reference?.From(answer),
-            };
+        if (rule.Then == Meaning.Redirect)
+            return new InterpretedAnswer(null, rule.Value?.From(answer) ?? answer.Location?.OriginalString, index + 1);
+        var completion = ResultOf(form.Syntax, rule, operation, answer, words);
+        return new InterpretedAnswer(completion, null, index + 1) { Reference = rule.Reference?.From(answer) };
 
         bool Fits(AnswerRule candidate) => candidate.When.For(operation).Fits(answer);
     }
@@ -164,27 +162,40 @@ internal sealed record InterpretedAnswer(Completion? Completion, string? Elsewhe
             return CompletionOf(rule, operation, answer, words);
         if (rule.Then == Meaning.Absent || (rule.Value is null && operation.F == Functions.Acquire))
             return new Completion.Ok(syntax.Parse(operation, null)!);
-        var text = (rule.Value ?? new Extraction(null, null, false)).From(answer);
-        return (rule.Then == Meaning.Compacted ? Compacted(text)
-            : text is not null && syntax.Parse(operation, text) is { } result ? new Completion.Ok(result)
-            : null) ?? Unreadable(operation, $"no result of a {operation.F} in the answer {words}");
+        var text = ValueIn(answer, rule);
+        if (rule.Then == Meaning.Compacted && Compacted(text) is { } compacted)
+            return compacted;
+        if (rule.Then == Meaning.Ok && text is not null && syntax.Parse(operation, text) is { } result)
+            return new Completion.Ok(result);
+        return Unreadable(operation, $"no result of a {operation.F} in the answer {words}");
     }
 
     private static Completion CompletionOf(AnswerRule rule, Operation operation, HttpOutcome.Answered answer, string words) => rule.Then switch
     {
-        Meaning.Ok when operation.F == Functions.Txn => (rule.Value ?? new Extraction(null, null, false)).From(answer) is { } text
-            && TransactionJson.Read(text, operation.Value) is { } result
-            ? new Completion.Ok(result)
-            : Unreadable(operation, $"no transaction in the answer {words}"),
-        Meaning.Ok when operation.F != Functions.Read => new Completion.Ok(operation.Value),
-        Meaning.Ok => (rule.Value ?? new Extraction(null, null, false)).From(answer) is { } value
-            ? new Completion.Ok(ValueText.Read(value, ValueShape.Scalar))
-            : Unclear(operation, $"no value in the answer {words}"),
+        Meaning.Ok when operation.F == Functions.Txn => TransactionResult(ValueIn(answer, rule), operation, words),
+        Meaning.Ok when operation.F == Functions.Read => ReadResult(ValueIn(answer, rule), operation, words),
+        Meaning.Ok => new Completion.Ok(operation.Value),
         Meaning.Absent => new Completion.Ok(Value.Absent),
-        Meaning.Miss => new Completion.Fail(
-            HistoryEvent.CasMiss, rule.Value?.From(answer) is { Length: > 0 } seen ? ValueText.Read(seen, ValueShape.Scalar) : null),
+        Meaning.Miss => Miss(rule.Value?.From(answer)),
         Meaning.Fail => new Completion.Fail(words),
         Meaning.Info => Unclear(operation, words),
         _ => throw new UnreachableException($"{rule.Then}"),
     };
+
+    /// <summary>The text at the rule's location, or the whole body if it has none.</summary>
+    private static string? ValueIn(HttpOutcome.Answered answer, AnswerRule rule) =>
+        (rule.Value ?? new Extraction(null, null, false)).From(answer);
+
+    private static Completion TransactionResult(string? text, Operation operation, string words)
+    {
+        if (text is not null && TransactionJson.Read(text, operation.Value) is { } result)
+            return new Completion.Ok(result);
+        return Unreadable(operation, $"no transaction in the answer {words}");
+    }
+
+    private static Completion ReadResult(string? text, Operation operation, string words) =>
+        text is null ? Unclear(operation, $"no value in the answer {words}") : new Completion.Ok(ValueText.Read(text, ValueShape.Scalar));
+
+    private static Completion.Fail Miss(string? seen) =>
+        new(HistoryEvent.CasMiss, string.IsNullOrEmpty(seen) ? null : ValueText.Read(seen, ValueShape.Scalar));
 }

@@ -32,13 +32,13 @@ internal sealed partial class BitmaskSearch
 
         for (var number = 0; number < unknown.Length; number++)
         {
-            var (operation, twin, isAgain) = (unknown[number], _masks.Twin[number], IsUsed(number));
-            if ((isAgain && !(_isRelaxed && twin < 0)) || (twin >= 0 && !IsUsed(twin)) || !IsLegal(operation, _state))
+            var operation = unknown[number];
+            if (!IsAvailable(number) || !IsLegal(operation, _state))
                 continue;
             var next = _writes[operation];
             var worth = Worth(reads, next);
             if (worth > 0 || IsExpected(open, next))
-                Insert(firstMove, worth + (isAgain ? SpendsUnknownAgain : SpendsUnknown), ~number);
+                Insert(firstMove, worth + (IsUsed(number) ? SpendsUnknownAgain : SpendsUnknown), ~number);
         }
     }
 
@@ -50,6 +50,15 @@ internal sealed partial class BitmaskSearch
             return false;
         _budget.Deadline.Grow(ref array, 2 * count);
         return true;
+    }
+
+    /// <summary>Unknown operations with the same effect are used in order. A relaxed search may use the first of them again.</summary>
+    private bool IsAvailable(int unknown)
+    {
+        var twin = _masks.Twin[unknown];
+        if (twin < 0)
+            return _isRelaxed || !IsUsed(unknown);
+        return IsUsed(twin) && !IsUsed(unknown);
     }
 
     private bool IsUsed(int unknown) => (_used >> unknown & 1) != 0;
@@ -86,7 +95,8 @@ internal sealed partial class BitmaskSearch
     /// <summary>Whether some of these unknown operations can be placed.</summary>
     private bool IsOpen(ulong unknown)
     {
-        unknown &= ~(_isRelaxed ? 0 : _used);
+        if (!_isRelaxed)
+            unknown &= ~_used;
         return unknown != 0 && BitOperations.TrailingZeroCount(unknown) < _masks.OpenUnknown[_due];
     }
 
@@ -126,7 +136,7 @@ internal sealed partial class BitmaskSearch
 
             _frameCount--;
             if (!_isRelaxed)
-                (_known ??= new ConfigurationTable(_budget, _tables)).TryAdd(Configuration());
+                Known.TryAdd(Configuration());
         }
 
         return false;
@@ -141,11 +151,12 @@ internal sealed partial class BitmaskSearch
             return;
         }
 
-        var operation = move < 0 ? _masks.Unknown[~move] : _operation[_due + move];
-        if (move < 0 && IsUsed(~move))
+        var isUnknown = move < 0;
+        var operation = isUnknown ? _masks.Unknown[~move] : _operation[_due + move];
+        if (isUnknown && IsUsed(~move))
             _placedCount = TooMany;
         Record(operation);
-        if (move < 0)
+        if (isUnknown)
             _used |= 1UL << ~move;
         else
             _placed |= 1UL << move;

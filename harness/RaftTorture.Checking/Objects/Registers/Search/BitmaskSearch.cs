@@ -80,6 +80,9 @@ internal sealed partial class BitmaskSearch
         _isObstacle = new bool[masks.Count];
     }
 
+    /// <summary>The explored configurations. Most searches never need the table.</summary>
+    private ConfigurationTable Known => _known ??= new ConfigurationTable(_budget, _tables);
+
     /// <summary>A configuration with untried moves.</summary>
     internal readonly record struct Frame(int Due, int State, ulong Placed, ulong MayHide, ulong Used, int PlacedCount, int FirstMove);
 
@@ -134,7 +137,7 @@ internal sealed partial class BitmaskSearch
     private bool IsKnown()
     {
         if (_isRelaxed)
-            return !(_known ??= new ConfigurationTable(_budget, _tables)).TryAdd(Configuration());
+            return !Known.TryAdd(Configuration());
         return _known?.Covers(Configuration()) == true;
     }
 
@@ -145,10 +148,11 @@ internal sealed partial class BitmaskSearch
             _budget.Deadline.Tick();
             for (var reads = _masks.OpenReads[_due] & ~_placed; reads != 0; reads &= reads - 1)
             {
-                var operation = _operation[_due + BitOperations.TrailingZeroCount(reads)];
+                var place = BitOperations.TrailingZeroCount(reads);
+                var operation = _operation[_due + place];
                 if (!IsLegal(operation, _state))
                     continue;
-                _placed |= reads & (~reads + 1);
+                _placed |= 1UL << place;
                 Record(operation);
             }
 
@@ -156,9 +160,13 @@ internal sealed partial class BitmaskSearch
             if (returned == 0)
                 return;
             _due += returned;
-            (_placed, _mayHide) = returned == ReturnMasks.MostOpen ? (0, 0) : (_placed >> returned, _mayHide >> returned);
+            _placed = Shifted(_placed, returned);
+            _mayHide = Shifted(_mayHide, returned);
         }
     }
+
+    /// <summary>A shift by the whole width would leave the mask as it is.</summary>
+    private static ulong Shifted(ulong mask, int count) => count == ReturnMasks.MostOpen ? 0 : mask >> count;
 
     private void Record(int operation)
     {
@@ -170,7 +178,12 @@ internal sealed partial class BitmaskSearch
         (_requires[operation] == RegisterOperation.Anything || _requires[operation] == state) && _forbids[operation] != state;
 
     /// <summary>The current configuration. Its state is normalised if no remaining operation can observe it.</summary>
-    private Configuration Configuration() => new(_due, _masks.LastUse[_state] < _due ? Unobserved : _state, _placed, _mayHide & ~_placed, _isRelaxed ? 0 : _used);
+    private Configuration Configuration()
+    {
+        var state = _masks.LastUse[_state] < _due ? Unobserved : _state;
+        var used = _isRelaxed ? 0 : _used;
+        return new(_due, state, _placed, _mayHide & ~_placed, used);
+    }
 
     /// <summary>
     /// Builds the final order. Each hidden write, which is recorded as its complement, goes just before the last plain write that was
@@ -179,7 +192,8 @@ internal sealed partial class BitmaskSearch
     private int[] Order()
     {
         var order = new int[_placedCount];
-        var (at, hidden) = (_placedCount, new Stack<int>());
+        var hidden = new Stack<int>();
+        var at = _placedCount;
         for (var i = _placedCount - 1; i >= 0; i--)
         {
             _budget.Deadline.Tick();
