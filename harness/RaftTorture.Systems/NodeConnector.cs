@@ -42,6 +42,8 @@ internal static class NodeConnector
 /// <remarks>If a connection is reset while it is being opened, .NET throws a bare <see cref="SocketException"/> ("not connected").</remarks>
 internal static class NoAnswerErrors
 {
+    /// <remarks>The last two are what gzip and Brotli throw for a damaged body.</remarks>
     public static bool Is(Exception thrown) =>
-        thrown is HttpRequestException or IOException or SocketException or OperationCanceledException or JsonException;
+        thrown is HttpRequestException or IOException or SocketException or OperationCanceledException or JsonException
+            or InvalidDataException or InvalidOperationException { Source: "System.IO.Compression.Brotli" };
 }

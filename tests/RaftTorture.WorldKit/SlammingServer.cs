@@ -23,6 +23,12 @@ internal sealed class SlammingServer : IAsyncDisposable
         _serving = ServeAsync();
     }
 
+    /// <summary>The body of each answer.</summary>
+    public byte[] Body { get; init; } = "ok"u8.ToArray();
+
+    /// <summary>The content coding that each answer declares; null for none.</summary>
+    public string? Coding { get; init; }
+
     /// <summary>How many requests have arrived.</summary>
     public int Heard => _heard;
 
@@ -57,7 +63,9 @@ internal sealed class SlammingServer : IAsyncDisposable
         {
             if (++_heard > _answers)
                 return;
-            await stream.WriteAsync(Encoding.ASCII.GetBytes($"HTTP/1.1 200 OK\r\nContent-Type: {_contentType}\r\nContent-Length: 2\r\n\r\nok"));
+            var coding = Coding is null ? "" : $"Content-Encoding: {Coding}\r\n";
+            var head = $"HTTP/1.1 200 OK\r\nContent-Type: {_contentType}\r\n{coding}Content-Length: {Body.Length}\r\n\r\n";
+            await stream.WriteAsync(Encoding.ASCII.GetBytes(head).Concat(Body).ToArray());
         }
     }
 }

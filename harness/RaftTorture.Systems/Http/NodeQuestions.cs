@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Net;
 using System.Text;
 
 namespace RaftTorture.Systems.Http;
@@ -12,7 +13,9 @@ internal sealed class NodeQuestions(TimeSpan? patience = null) : IDisposable
 
     private readonly TimeSpan _timeout = patience ?? DefaultTimeout;
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false });
+    private readonly HttpClient _http = new(
+        new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false, AutomaticDecompression = DecompressionMethods.All })
+    { MaxResponseContentBufferSize = HttpOutcome.MaxBodyBytes };
 
     /// <summary>The answer, whatever its status, or null if none arrives in time.</summary>
     public Task<HttpOutcome.Answered?> GetAsync(NodeEndpoint endpoint, int port, string path, CancellationToken cancellation) =>

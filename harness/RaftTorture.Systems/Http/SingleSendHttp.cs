@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
+using System.Text;
 using Google.Protobuf.Reflection;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Masking;
@@ -64,10 +65,11 @@ internal sealed class SingleSendHttp : IDisposable
         AllowAutoRedirect = false,
         UseProxy = false,
         UseCookies = false,
+        AutomaticDecompression = DecompressionMethods.All,
         PooledConnectionLifetime = TimeSpan.Zero,
         ConnectCallback = ConnectAsync,
     })
-    { Timeout = Timeout.InfiniteTimeSpan };
+    { Timeout = Timeout.InfiniteTimeSpan, MaxResponseContentBufferSize = HttpOutcome.MaxBodyBytes };
 
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation)
     {
@@ -95,6 +97,9 @@ internal sealed class SingleSendHttp : IDisposable
 /// <summary>The outcome of a request.</summary>
 internal abstract record HttpOutcome
 {
+    /// <summary>The limit of a body after decompression. A larger one counts as no answer.</summary>
+    public const int MaxBodyBytes = 256 << 20;
+
     private HttpOutcome()
     {
     }
@@ -141,17 +146,27 @@ internal abstract record HttpOutcome
         {
             using (answer)
             {
-                var (body, headers) = (await answer.Content.ReadAsByteArrayAsync(cancellation), answer.Headers);
+                var headers = answer.Headers;
                 var head = new Answered((int)answer.StatusCode, "", headers.Location, headers.Date) { Headers = headers };
-                var transferCodings = headers.TransferEncoding.Select(coding => coding.Value).Where(coding => coding != "chunked");
-                foreach (var coding in answer.Content.Headers.ContentEncoding.Concat(transferCodings).Reverse())
-                {
-                    if (AnswerText.Decompress(body, coding) is not { } plain)
-                        return head with { UndecodedCoding = coding };
-                    body = plain;
-                }
 
-                return head with { Body = AnswerText.Of(body, answer.Content.Headers.ContentType?.CharSet) };
+                // The handler removes the codings that it has decoded from this header.
+                if (answer.Content.Headers.ContentEncoding.FirstOrDefault(coding => coding != "identity") is { } undecoded)
+                    return head with { UndecodedCoding = undecoded };
+                return head with { Body = await ReadTextAsync(answer.Content, cancellation) };
+            }
+        }
+
+        private static async Task<string> ReadTextAsync(HttpContent content, CancellationToken cancellation)
+        {
+            try
+            {
+                return await content.ReadAsStringAsync(cancellation);
+            }
+            catch (InvalidOperationException)
+            {
+                // The character set is a code page, which is not registered by default, or a misspelling such as "utf8".
+                var codePage = CodePagesEncodingProvider.Instance.GetEncoding(content.Headers.ContentType!.CharSet!.Trim('"'));
+                return (codePage ?? Encoding.UTF8).GetString(await content.ReadAsByteArrayAsync(cancellation));
             }
         }
     }

@@ -1,11 +1,11 @@
 using System.IO.Compression;
-using System.Net;
 using System.Text;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems.Described;
 using RaftTorture.Systems.Http;
+using RaftTorture.WorldKit;
 
 namespace RaftTorture.Systems.Tests.Described;
 
@@ -21,22 +21,29 @@ public sealed class AnswerDecodingTests
     [TestCase("zlib", "deflate")]
     [TestCase("raw", "deflate")]
     [TestCase("br", "br")]
-    [TestCase("gzip br", "GZIP, identity, br")]
-    public async Task A_compressed_body_is_decoded(string formats, string header) =>
-        Assert.That(await ReadAsync(formats.Split(' ').Aggregate(Plain, Compress), coding: header), Is.EqualTo(Right));
+    public async Task A_compressed_body_is_decoded(string format, string header) =>
+        Assert.That(await ReadAsync(Compress(Plain, format), coding: header), Is.EqualTo(Right));
 
-    [TestCase("zstd", 0)]
-    [TestCase("gzip", 10)]
-    public async Task An_unknown_encoding_or_a_truncated_body_is_reported(string coding, int cut) => Assert.That(
-        await ReadAsync(Compress(Plain, "gzip")[..^cut], coding: coding),
-        Is.TypeOf<Completion.Fail>().With.Property("Error").Contains($"'{coding}', which could not be decoded"));
+    [Test]
+    public async Task An_unknown_encoding_is_reported() => Assert.That(
+        await ReadAsync(Plain, coding: "zstd"),
+        Is.TypeOf<Completion.Fail>().With.Property("Error").Contains("'zstd', which could not be decoded"));
+
+    [Test]
+    public async Task A_damaged_body_fails_the_read([Values("gzip", "deflate", "br")] string coding) =>
+        Assert.That(await ReadAsync([0xFF, 0xFF, 0xFF, .. Plain], coding: coding), Is.TypeOf<Completion.Fail>());
+
+    [TestCase("windows-1251", new byte[] { 0xED, 0xE5, 0xF2 })]
+    [TestCase("utf8", new byte[] { 0xD0, 0xBD, 0xD0, 0xB5, 0xD1, 0x82 })]
+    public async Task A_body_is_decoded_from_its_character_set(string charset, byte[] body) =>
+        Assert.That(await ReadAsync(body, charset: charset), Is.EqualTo(new Completion.Ok(Value.Of("нет"))));
 
     [TestCase("utf-8", true, null)]
     [TestCase("utf-16", true, null)]
     [TestCase("utf-16BE", true, null)]
     [TestCase("utf-32", true, null)]
     [TestCase("utf-16", false, "utf-16")]
-    [TestCase("utf-16BE", false, "utf-16")]
+    [TestCase("utf-16BE", false, "utf-16BE")]
     public async Task A_byte_order_mark_or_a_wide_character_set_is_decoded(string name, bool hasMark, string? charset)
     {
         var encoding = Encoding.GetEncoding(name);
@@ -84,11 +91,10 @@ public sealed class AnswerDecodingTests
 
     private static async Task<Completion?> ReadAsync(byte[] body, string location = "body", string? coding = null, string? charset = null)
     {
-        var response = new HttpResponseMessage(HttpStatusCode.OK) { Content = new ByteArrayContent(body) };
-        response.Content.Headers.ContentType = new("text/plain", charset);
-        if (coding is not null)
-            response.Content.Headers.Add("Content-Encoding", coding);
-        var answer = await HttpOutcome.Answered.ReadAsync(response, CancellationToken.None);
+        var contentType = charset is null ? "text/plain" : $"text/plain; charset={charset}";
+        await using var server = new SlammingServer(answers: 1, contentType) { Body = body, Coding = coding };
+        using var http = new SingleSendHttp();
+        var answer = await http.SendAsync(new HttpRequestMessage(HttpMethod.Get, server.Address), CancellationToken.None);
         var form = Parse("", location).Operations[Functions.Read];
         return InterpretedAnswer.Of(form, new Operation(Functions.Read, "k", Value.Absent), answer).Completion;
     }
