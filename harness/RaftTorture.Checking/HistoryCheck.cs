@@ -13,11 +13,13 @@ namespace RaftTorture.Checking;
 /// <item>uses the model that the options name, or infers it from the operations,</item>
 /// <item>normalises the events for that model,</item>
 /// <item>runs the model's checker,</item>
-/// <item>makes a valid verdict unknown if too few operations succeeded, or if nobody read what was written.</item>
+/// <item>makes a valid verdict unknown if too few operations succeeded, if nobody read what was written, or if the file is cut off.</item>
 /// </list>
 /// </summary>
 public static class HistoryCheck
 {
+    private const string IncompleteLine = "the last line is incomplete and was not checked: complete or remove it";
+
     /// <param name="bytes">A file in any format that <see cref="HistoryFile"/> reads. It is not closed.</param>
     /// <exception cref="HistoryFormatException">The content is not a history, or has operations that the model does not have.</exception>
     /// <exception cref="HistoryCheckOptionException">An option is missing or does not fit the model.</exception>
@@ -49,7 +51,11 @@ public static class HistoryCheck
         try
         {
             var result = Check(file.Events, options, file);
-            string[] omitted = file.IsTruncated ? ["the last line is incomplete and was ignored"] : [];
+            if (file.MayEndWithinValue && result.Verdict.Validity == Validity.Invalid)
+                result = DoubtLastEvent(result, file, options);
+            if (file.IsTruncated)
+                result = result with { Verdict = result.Verdict.UnknownIfUnread(IncompleteLine) };
+            string[] omitted = file.IsTruncated ? [IncompleteLine] : [];
             string[] notices = [.. omitted, .. file.Assumptions, .. result.Notices];
             return result with { Format = file.Format, IsPacked = file.IsPacked, Notices = notices };
         }
@@ -57,6 +63,16 @@ public static class HistoryCheck
         {
             throw file.Locate(complaint);
         }
+    }
+
+    /// <summary>Makes an invalid verdict unknown if it depends on the last event, whose value may be cut off, as 12 is to 1.</summary>
+    private static HistoryCheckResult DoubtLastEvent(HistoryCheckResult invalid, HistoryFile file, HistoryCheckOptions options)
+    {
+        var without = Check([.. file.Events.SkipLast(1)], options, file);
+        if (without.Verdict.Validity == Validity.Invalid)
+            return invalid with { Verdict = without.Verdict };
+        var why = $"the last line has no line break and may be cut off: add one if it is complete, and then {invalid.Verdict.Summary}";
+        return invalid with { Verdict = new Verdict(invalid.Verdict.Checker, Validity.Unknown, why) };
     }
 
     private static HistoryCheckResult Check(IReadOnlyList<HistoryEvent> recorded, HistoryCheckOptions options, HistoryFile? file)

@@ -255,10 +255,14 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
     /// <param name="recorded">What <see cref="RunDirectory.Load"/> has read.</param>
     /// <param name="plan">Its plan, perhaps with other limits for the check.</param>
     /// <param name="warn">Receives a line for each file that could not be written or read.</param>
-    public static RunRecord CheckAgain(RunDirectory directory, RunRecord recorded, Plan plan, Action<string> warn)
+    /// <param name="gaps">What could not be read when the run was loaded. A run with such a gap is never valid.</param>
+    public static RunRecord CheckAgain(
+        RunDirectory directory, RunRecord recorded, Plan plan, Action<string> warn, IEnumerable<string>? gaps = null)
     {
-        var evidence = new RunEvidence(
-            recorded.History, recorded.Receipts, RunVerdict.Witnessed(recorded.Verdict), directory.ReadLogs(warn));
+        List<string> unread = [.. gaps ?? []];
+        var logs = directory.ReadLogs(unread.Add);
+        unread.ForEach(warn);
+        var evidence = new RunEvidence(recorded.History, recorded.Receipts, RunVerdict.Witnessed(recorded.Verdict), logs);
         var traceFile = recorded.Verdict.Parts.Any(part => part.Checker == TraceVerdictBuilder.Checker) ? RunDirectory.TraceName : null;
         var checker = WorkloadOf(plan, cluster: null).Checker;
         var schedule = new ResolvedPlan(plan, System: null).Schedule;
@@ -267,6 +271,8 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         var verdict = FullDiskWatch.ProblemIn(recorded.Verdict) is null
             ? RunVerdict.Decide(plan, schedule, checker, evidence, directory, traceFile)
             : recorded.Verdict;
+        if (unread.Count > 0)
+            verdict = verdict.UnknownIfUnread(string.Join("; ", unread));
         var record = Diagnosis.Add(recorded with { Verdict = verdict, Incidents = [] });
         directory.WriteResults(record);
         ArtifactWriter.Write(directory, record, withReport: true, withScript: true, warn);

@@ -417,6 +417,9 @@ public sealed record RunEvidence(
     /// <summary>The name of the witnessed verdict that says that the store is full or cannot be written. Missing otherwise.</summary>
     internal const string Store = "store";
 
+    /// <summary>The part of a verdict that says that the run ended without results, so that a crash of a node may be unrecorded.</summary>
+    internal const string Unfinished = "unfinished";
+
     /// <summary>The name of the witnessed verdict that says which fields of a target file cannot be read. Missing if all can.</summary>
     internal const string Description = "description";
 

@@ -52,7 +52,7 @@ internal sealed class HistoryCheckTests
             {:process 1, :ty
             """);
 
-        Assert.That((result.Verdict.Validity, result.Format), Is.EqualTo((Validity.Valid, HistoryFormat.Edn)));
+        Assert.That((result.Verdict.Validity, result.Format), Is.EqualTo((Validity.Unknown, HistoryFormat.Edn)));
         Assert.That((result.Model, result.IsModelRecognised, result.Initial), Is.EqualTo(("cas-register", true, Value.Of(""))));
         Assert.That((result.Operations, result.Keys), Is.EqualTo((2, 2)));
         Assert.That(result.Notices, Has.One.Contains("last line is incomplete").And.One.Contains("read as the empty text"));

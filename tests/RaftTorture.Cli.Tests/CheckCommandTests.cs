@@ -84,14 +84,15 @@ public class CheckCommandTests
         Assert.That(answer.Output, Does.StartWith("etcd, 2 operations"));
     }
 
-    [Test]
-    public async Task An_incomplete_last_line_of_a_history_is_ignored()
+    [TestCase(1, ExitCode.Unknown)]
+    [TestCase(2, ExitCode.Invalid)]
+    public async Task A_history_with_an_incomplete_last_line_is_never_valid(int seen, int exitCode)
     {
-        File.WriteAllText(History, WriteOne + Read(1) + "{\"index\":4,\"ti");
+        File.WriteAllText(History, WriteOne + Read(seen) + "{\"index\":4,\"ti");
 
         var answer = await Invocation.OfAsync("check", History, "--workload", "register");
 
-        Assert.That(answer.ExitCode, Is.EqualTo(ExitCode.Valid));
+        Assert.That(answer.ExitCode, Is.EqualTo(exitCode));
         Assert.That(answer.Error, Does.Contain("the last line is incomplete"));
     }
 

@@ -43,6 +43,31 @@ public sealed class RunFilesTests
     }
 
     [Test]
+    public async Task A_valid_run_whose_history_was_cut_off_is_unknown_when_it_is_checked_again()
+    {
+        await _store.RunAsync(Store.Quick, new MemoryCluster());
+        var latest = RunDirectory.Open(Path.Combine(_store.Root, "latest"));
+        File.AppendAllText(latest.History, "{\"process\":");
+        var gaps = new List<string>();
+        var recorded = RunDirectory.Load(latest.Path, gaps.Add);
+
+        var again = TestRun.CheckAgain(latest, recorded, recorded.Plan, _ => { }, gaps);
+
+        Assert.That((recorded.Verdict.Validity, again.Verdict.Validity), Is.EqualTo((Validity.Valid, Validity.Unknown)));
+    }
+
+    [Test]
+    public async Task A_run_that_ended_without_results_stays_unknown_however_often_it_is_checked()
+    {
+        await _store.RunAsync(Store.Quick, new MemoryCluster());
+        File.Delete(RunDirectory.Open(Path.Combine(_store.Root, "latest")).ResultsFile);
+
+        Validity[] checks = [_store.CheckAgain().Verdict.Validity, _store.CheckAgain().Verdict.Validity];
+
+        Assert.That(checks, Is.All.EqualTo(Validity.Unknown));
+    }
+
+    [Test]
     public async Task An_incomplete_last_line_of_the_history_is_skipped_with_a_notice()
     {
         await _store.RunAsync(Store.Quick, new MemoryCluster());

@@ -20,6 +20,10 @@ public sealed class TextFileTests
     public void Latin1_text_is_rejected_with_the_line_of_the_first_invalid_byte() =>
         Assert.That(() => Read(Encoding.Latin1.GetBytes($"seed: 1\n{Text}")), Throws.TypeOf<PlanException>().With.Message.Contains(", line 2: this is not valid UTF-8"));
 
+    [Test]
+    public void A_line_above_the_limit_is_rejected_with_its_number() => Assert.That(
+        () => Read([(byte)'\n', .. new byte[(32 << 20) + 1]]), Throws.TypeOf<PlanException>().With.Message.Contains(", line 2: "));
+
     private static string Read(byte[] bytes)
     {
         var path = Path.GetTempFileName();

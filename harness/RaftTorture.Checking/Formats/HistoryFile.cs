@@ -28,6 +28,9 @@ public sealed record HistoryFile(HistoryFormat Format, bool IsPacked, IReadOnlyL
     /// <summary>Whether the file has only completions, so that the reader had to add the invocations.</summary>
     internal bool LacksInvocations { get; init; }
 
+    /// <summary>Whether the value of the last event may be cut off, because it ends a log that has no final newline.</summary>
+    internal bool MayEndWithinValue { get; init; }
+
     /// <summary>Reads a whole history.</summary>
     /// <param name="bytes">The file, from its beginning. It need not be seekable and is not closed.</param>
     /// <exception cref="HistoryFormatException">The content is not a history. The message names the line and the reason.</exception>
@@ -86,29 +89,47 @@ public sealed record HistoryFile(HistoryFormat Format, bool IsPacked, IReadOnlyL
     }
 }
 
-/// <summary>Finds the text in a file: decompresses gzip, skips a byte-order mark, and converts UTF-16, which older PowerShells write, to UTF-8.</summary>
+/// <summary>Finds the text in a file, as UTF-8. It may be compressed with gzip, and have a byte-order mark.</summary>
 internal static class TextDecoder
 {
+    /// <summary>What PowerShell and editors write. The order matters, because the mark of UTF-32 begins with that of UTF-16.</summary>
+    private static readonly Encoding[] Encodings =
+    [
+        Encoding.UTF8,
+        new UTF32Encoding(bigEndian: false, byteOrderMark: true, throwOnInvalidCharacters: true),
+        new UnicodeEncoding(bigEndian: false, byteOrderMark: true, throwOnInvalidBytes: true),
+        new UnicodeEncoding(bigEndian: true, byteOrderMark: true, throwOnInvalidBytes: true),
+    ];
+
     /// <param name="bytes">The file, from its beginning.</param>
     /// <param name="isPacked">Whether the file was compressed.</param>
     public static PeekableStream Open(Stream bytes, out bool isPacked)
     {
         var raw = new PeekableStream(bytes);
-        isPacked = Gzip.IsPacked(raw.Peek(2));
+        isPacked = raw.Peek(2) is [0x1F, 0x8B];
         var text = isPacked ? new PeekableStream(new Gzip(raw)) : raw;
-        if (Utf16Of(text.Peek(4)) is { } utf16)
-            text = new PeekableStream(Encoding.CreateTranscodingStream(text, utf16, Encoding.UTF8));
-        ReadOnlySpan<byte> mark = [0xEF, 0xBB, 0xBF];
-        if (text.Peek(mark.Length).SequenceEqual(mark))
-            text.ReadExactly(new byte[mark.Length]);
-        return text;
+        if (Array.Find(Encodings, each => text.Peek(4).StartsWith(each.Preamble)) is not { } encoding)
+            return text;
+        text.ReadExactly(new byte[encoding.Preamble.Length]);
+        return encoding is UTF8Encoding ? text : new PeekableStream(Encoding.CreateTranscodingStream(text, encoding, Encoding.UTF8));
     }
 
-    /// <summary>UTF-16 has a byte-order mark, or starts with two ASCII characters. Null for any other text.</summary>
-    private static UnicodeEncoding? Utf16Of(ReadOnlySpan<byte> start) => start switch
+    /// <summary>Reads from a text that <see cref="Open"/> returned.</summary>
+    /// <param name="lineNumber">The current line, for the error message.</param>
+    /// <exception cref="HistoryFormatException">The compressed data or the encoding is damaged.</exception>
+    public static int Read(Stream text, Span<byte> buffer, int lineNumber)
     {
-        [0xFF, 0xFE, ..] or [not 0, 0, not 0, 0] => new UnicodeEncoding(bigEndian: false, byteOrderMark: true, throwOnInvalidBytes: true),
-        [0xFE, 0xFF, ..] or [0, not 0, 0, not 0] => new UnicodeEncoding(bigEndian: true, byteOrderMark: true, throwOnInvalidBytes: true),
-        _ => null,
-    };
+        try
+        {
+            return text.Read(buffer);
+        }
+        catch (InvalidDataException)
+        {
+            throw new HistoryFormatException(lineNumber, "the gzip data is truncated or damaged here");
+        }
+        catch (DecoderFallbackException)
+        {
+            throw new HistoryFormatException(lineNumber, "the text is not in the encoding of its byte-order mark");
+        }
+    }
 }

@@ -48,12 +48,14 @@ internal static class FormatDetection
     /// <summary>The number of bytes to look at. A log may start with other lines.</summary>
     public const int PeekBytes = 16 << 10;
 
+    private const int TarMagicOffset = 257;
+
     /// <param name="start">The first bytes of the text, uncompressed.</param>
     /// <exception cref="HistoryFormatException">The text is not in a known format.</exception>
     public static HistoryFormat Of(ReadOnlySpan<byte> start)
     {
         if (PackerOf(start) is { } packer)
-            throw Unknown(start, $"the file is compressed with {packer}: decompress it first, or use gzip");
+            throw Unknown(start, $"the file is packed with {packer}: unpack it first");
         var text = start.TrimStart(" \t\r\n,"u8);
         if (text.IsEmpty)
             return HistoryFormat.Empty;
@@ -70,13 +72,14 @@ internal static class FormatDetection
         };
     }
 
-    /// <summary>Detects the compression program from the file's first bytes; null for text.</summary>
+    /// <summary>Detects the program that packed a file from its first bytes; null for text.</summary>
     private static string? PackerOf(ReadOnlySpan<byte> start) => start switch
     {
         [(byte)'P', (byte)'K', 3, 4, ..] => "zip",
         [(byte)'B', (byte)'Z', (byte)'h', ..] => "bzip2",
         [0xFD, (byte)'7', (byte)'z', (byte)'X', (byte)'Z', ..] => "xz",
         [0x28, 0xB5, 0x2F, 0xFD, ..] => "zstd",
+        { Length: > TarMagicOffset } when start[TarMagicOffset..].StartsWith("ustar"u8) && start.Contains((byte)0) => "tar",
         _ => null,
     };
 

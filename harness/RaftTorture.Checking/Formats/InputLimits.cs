@@ -12,8 +12,8 @@ internal static class InputLimits
 
     public static readonly string TooDeep = $"brackets nest deeper than {MaxDepth}";
 
-    public static HistoryFormatException TooLong(int line) =>
-        new(line, $"the event is longer than the limit of {MaxEventBytes >> 20} MiB");
+    public static HistoryFormatException TooLong(int line, string what = "event") =>
+        new(line, $"the {what} is longer than the limit of {MaxEventBytes >> 20} MiB");
 }
 
 /// <summary>

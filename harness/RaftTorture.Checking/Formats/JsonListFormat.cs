@@ -111,7 +111,7 @@ internal sealed class JsonObjectReader(Stream stream)
             _buffer = new byte[_buffer.Length * 2];
         rest.CopyTo(_buffer);
         (_start, _end) = (0, rest.Length);
-        while (_end < _buffer.Length && Gzip.Read(stream, _buffer.AsSpan(_end), Line) is > 0 and var count)
+        while (_end < _buffer.Length && TextDecoder.Read(stream, _buffer.AsSpan(_end), Line) is > 0 and var count)
             _end += count;
         return _end > rest.Length;
     }

@@ -67,7 +67,7 @@ internal sealed class LineReader(Stream stream)
     private bool TryTake(int length, bool hasNewline, out ReadOnlySpan<byte> line)
     {
         if (length > InputLimits.MaxEventBytes)
-            throw InputLimits.TooLong(LineNumber + 1);
+            throw InputLimits.TooLong(LineNumber + 1, "line");
         line = _buffer.AsSpan(_start, length);
         if (length == 0 && !hasNewline)
             return false;
@@ -86,7 +86,7 @@ internal sealed class LineReader(Stream stream)
         (_start, _end) = (0, _end - _start);
         if (_end == _buffer.Length)
             Array.Resize(ref _buffer, _buffer.Length * 2);
-        var count = Gzip.Read(stream, _buffer.AsSpan(_end), LineNumber + 1);
+        var count = TextDecoder.Read(stream, _buffer.AsSpan(_end), LineNumber + 1);
         _end += count;
         return count > 0;
     }

@@ -68,6 +68,12 @@ public sealed record Verdict(string Checker, Validity Validity, string Summary)
         ? this with { Validity = Validity.Unknown, Summary = $"nothing was tested: {why}" }
         : this;
 
+    /// <summary>Turns a valid verdict into an unknown one, because a part of its input could not be read.</summary>
+    /// <param name="why">Names that part.</param>
+    internal Verdict UnknownIfUnread(string why) => Validity == Validity.Valid
+        ? this with { Validity = Validity.Unknown, Summary = why, Parts = [.. Parts, new Verdict("input", Validity.Unknown, why)] }
+        : this;
+
     /// <summary>All violations of this verdict and its parts, in order.</summary>
     public IEnumerable<Violation> Violations() => [.. Violation is null ? [] : new[] { Violation }, .. Parts.SelectMany(part => part.Violations())];
 

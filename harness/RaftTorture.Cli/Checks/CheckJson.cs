@@ -10,7 +10,7 @@ using RaftTorture.Checking.Results;
 namespace RaftTorture.Cli.Checks;
 
 /// <summary>
-/// The results as JSON: <c>files</c>, <c>limits</c> and <c>total</c>, as <c>docs/histories/check.md</c> describes them.
+/// The results as JSON: <c>files</c>, <c>skipped</c>, <c>limits</c> and <c>total</c>, as <c>docs/histories/check.md</c> describes them.
 /// Fields may be added, but never changed.
 /// </summary>
 internal static class CheckJson
@@ -23,12 +23,13 @@ internal static class CheckJson
         Converters = { new JsonStringEnumConverter(JsonNamingPolicy.KebabCaseLower), new EventConverter(), new PositionsConverter() },
     };
 
-    public static string Of(IReadOnlyList<CheckedFile> files, CheckOptions options, int exitCode) => JsonSerializer.Serialize(
-        new Document(
-            [.. files.Select(Of)],
-            new LimitsEntry(options.DeadlineSeconds ?? CheckOptions.UsualDeadlineSeconds, options.MemoryBytes ?? CheckOptions.UsualMemoryBytes),
-            TotalOf(files, exitCode)),
-        Options);
+    public static string Of(IReadOnlyList<CheckedFile> files, IReadOnlyList<SkippedFile> skipped, CheckOptions options, int exitCode)
+    {
+        var limits = new LimitsEntry(
+            options.DeadlineSeconds ?? CheckOptions.UsualDeadlineSeconds, options.MemoryBytes ?? CheckOptions.UsualMemoryBytes);
+        var document = new Document([.. files.Select(Of)], skipped.Count == 0 ? null : skipped, limits, TotalOf(files, exitCode));
+        return JsonSerializer.Serialize(document, Options);
+    }
 
     private static FileEntry Of(CheckedFile file) => new(
         file.Target.Path,
@@ -82,7 +83,8 @@ internal static class CheckJson
             exitCode);
     }
 
-    private sealed record Document(IReadOnlyList<FileEntry> Files, LimitsEntry Limits, TotalEntry Total);
+    private sealed record Document(
+        IReadOnlyList<FileEntry> Files, IReadOnlyList<SkippedFile>? Skipped, LimitsEntry Limits, TotalEntry Total);
 
     private sealed record FileEntry(
         string File,

@@ -1,3 +1,5 @@
+using RaftTorture.Checking.Formats;
+using RaftTorture.Checking.Histories;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Checks;
@@ -9,49 +11,78 @@ namespace RaftTorture.Cli.Checks;
 /// <param name="Problem">Why it cannot be checked, worded to follow the path; null if it can.</param>
 public sealed record CheckTarget(string Path, string Name, Expectation? Expected, string? Problem = null)
 {
-    private static readonly string[] Endings = [".jsonl", ".edn", ".log", ".txt"];
+    public bool IsRun => File.Exists(System.IO.Path.Combine(Path, "plan.yaml"));
+}
 
-    private static readonly EnumerationOptions All = new() { AttributesToSkip = FileAttributes.ReparsePoint, IgnoreInaccessible = false };
+/// <summary>A file or folder that is known to hold no history of its own.</summary>
+internal sealed record SkippedFile(string File, string Reason);
 
-    public bool IsRun => IsRunDirectory(Path);
+/// <summary>
+/// Finds what to check. In a folder every file counts as a history, unless it is known to be something else. A history with an unexpected
+/// name is therefore checked, and a file that cannot be read is an error.
+/// </summary>
+/// <param name="indexFile">The expected results of all files; null to use the <c>index.json</c> of each folder.</param>
+/// <exception cref="PlanException">That index cannot be read.</exception>
+internal sealed class TargetSearch(string? indexFile)
+{
+    private const string NoHistory = "it is not a history";
 
-    /// <summary>
-    /// Everything to check in the given paths. A folder stands for the runs in it and below, and for files whose names end like histories, in the order of
-    /// their names. Symbolic links are skipped, because a store has several to the same run. In a folder with a <c>history.edn</c> only that file counts,
-    /// because Jepsen derives the other files from it.
-    /// </summary>
-    /// <param name="index">The expected results by file name; null to use the <c>index.json</c> of each folder.</param>
-    public static IReadOnlyList<CheckTarget> Find(IEnumerable<string> paths, IReadOnlyDictionary<string, Expectation>? index) =>
-        [.. Reports(paths).SelectMany(path => Find(path, index))];
+    /// <summary>These files are never read, because they may quote operations.</summary>
+    private static readonly string[] PageEndings = [".md", ".html", ".pdf", ".png", ".svg", ".sh", ".py"];
+    private static readonly string[] OtherEndings = [".yaml", ".yml"];
+    private static readonly string[] OtherStarts = ["README", "LICENSE", ".git", ".DS_Store", "._"];
+    private static readonly string[] JepsenCopies = ["history.txt", "jepsen.log"];
+    private static readonly string[] JepsenResults = ["results.edn", "test.jepsen", "test.fressian", "history.fressian"];
 
-    /// <summary>
-    /// Replaces the per-client files of an etcd robustness report with its folder, once. None of them is a complete history.
-    /// </summary>
-    private static IEnumerable<string> Reports(IEnumerable<string> paths)
+    private readonly IReadOnlyDictionary<string, Expectation>? _index = indexFile is null ? null : ExpectationIndex.Read(indexFile);
+    private readonly List<CheckTarget> _targets = [];
+    private readonly List<SkippedFile> _skipped = [];
+
+    /// <summary>The folders of the current argument so far, without links in their paths.</summary>
+    private readonly HashSet<string> _visited = [];
+    private string _root = "";
+
+    public IReadOnlyList<SkippedFile> Skipped => _skipped;
+
+    /// <returns>The runs and histories in the given paths. In each folder, files come before folders, sorted by name.</returns>
+    public IReadOnlyList<CheckTarget> Find(IEnumerable<string> paths)
     {
         var reports = new HashSet<string>();
-        return paths.Select(path => (Given: path, Whole: path == "" ? path : EtcdReport.FolderOr(path)))
-            .Where(path => path.Given == path.Whole || reports.Add(path.Whole))
-            .Select(path => path.Whole);
+        foreach (var path in paths)
+        {
+            // A client's file of an etcd report is not a complete history, so it stands for the report.
+            var whole = path == "" ? path : EtcdReport.FolderOr(path);
+            if (whole != path && reports.Add(whole))
+                _targets.Add(new CheckTarget(whole, whole, null));
+            else if (whole == path)
+                AddArgument(path);
+        }
+
+        return _targets;
     }
 
-    private static CheckTarget[] Find(string path, IReadOnlyDictionary<string, Expectation>? index)
+    private void AddArgument(string path)
     {
-        if (IsWhole(path))
-            return [new CheckTarget(path, path, null)];
         if (!Directory.Exists(path))
-            return [Alone(path, index)];
-        CheckTarget[] found = [.. InFolder(path, path, index)];
-        return found.Length > 0
-            ? found
-            : [new CheckTarget(path, path, null, $"has neither runs nor histories ({string.Join(", ", Endings)}, each with or without .gz)")];
+        {
+            _targets.Add(Alone(path));
+            return;
+        }
+
+        var before = _targets.Count;
+        _root = path;
+        _visited.Clear();
+        AddFolder(path, isInJepsenTest: false);
+        if (_targets.Count == before)
+            _targets.Add(new CheckTarget(path, path, null, "has neither runs nor histories"));
     }
 
-    private static CheckTarget Alone(string path, IReadOnlyDictionary<string, Expectation>? index)
+    private CheckTarget Alone(string path)
     {
         try
         {
-            return File(path, path, index ?? ExpectationIndex.OfFolder(System.IO.Path.GetDirectoryName(System.IO.Path.GetFullPath(path))!));
+            var index = _index ?? ExpectationIndex.OfFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
+            return new CheckTarget(path, path, index.GetValueOrDefault(Path.GetFileName(path)));
         }
         catch (PlanException bad)
         {
@@ -59,59 +90,125 @@ public sealed record CheckTarget(string Path, string Name, Expectation? Expected
         }
     }
 
-    private static IEnumerable<CheckTarget> InFolder(string root, string folder, IReadOnlyDictionary<string, Expectation>? index)
+    private void AddFolder(string folder, bool isInJepsenTest)
     {
-        if (IsWhole(folder))
-            return [new CheckTarget(folder, System.IO.Path.GetRelativePath(root, folder), null)];
         try
         {
-            return [.. FilesIn(root, folder, index ?? ExpectationIndex.OfFolder(folder), isOwn: index is null), .. FoldersIn(root, folder, index)];
+            if (!_visited.Add(RealPath(folder)))
+                return;
+            if (Target(folder) is { IsRun: true } run)
+            {
+                _targets.Add(run);
+                return;
+            }
+
+            var isEtcdReport = EtcdReport.ClientFiles(folder).Length > 0;
+            if (isEtcdReport)
+                _targets.Add(Target(folder));
+            var names = Directory.GetFileSystemEntries(folder).Select(path => Path.GetFileName(path)).ToHashSet();
+            names.RemoveWhere(name => isEtcdReport && EtcdReport.Has(name));
+            var hasJepsenHistory = names.Overlaps(["history.edn", "history.edn.gz"]);
+            isInJepsenTest |= hasJepsenHistory && names.Overlaps(["jepsen.log", "jepsen.log.gz"]);
+            var entries = names.Order(StringComparer.Ordinal).Select(name => Path.Combine(folder, name))
+                .Where(path => !IsIndex(path) && !IsLinkWithinRoot(path) && !Skip(path, hasJepsenHistory, isInJepsenTest))
+                .ToLookup(Directory.Exists);
+            AddFiles(folder, entries[false]);
+            foreach (var below in entries[true])
+                AddFolder(below, isInJepsenTest);
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            _targets.Add(Target(folder) with { Problem = refused.Message });
+        }
+    }
+
+    private void AddFiles(string folder, IEnumerable<string> files)
+    {
+        try
+        {
+            var index = _index ?? ExpectationIndex.OfFolder(folder);
+
+            // The files that a folder's own index names must exist.
+            var listed = _index is null ? index.Keys.Select(name => Path.Combine(folder, name)) : [];
+            foreach (var path in files.Union(listed).Order(StringComparer.Ordinal))
+            {
+                var expected = index.GetValueOrDefault(Path.GetFileName(path));
+
+                // A pipe has no length either, and opening it would block.
+                var isEmpty = expected is null && new FileInfo(RealPath(path)) is { Exists: true, Length: 0 };
+                _targets.Add(Target(path) with { Expected = expected, Problem = isEmpty ? "the file is empty" : null });
+            }
         }
         catch (PlanException bad)
         {
             // The index says how to read the files of this folder, so none of them can be checked without it.
-            var path = System.IO.Path.Combine(folder, ExpectationIndex.FileName);
-            return [new CheckTarget(path, System.IO.Path.GetRelativePath(root, path), null, bad.Message.Replace($"{path}, ", "", StringComparison.Ordinal)), .. FoldersIn(root, folder, index)];
-        }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-        {
-            return [new CheckTarget(folder, System.IO.Path.GetRelativePath(root, folder), null, refused.Message)];
+            var path = Path.Combine(folder, ExpectationIndex.FileName);
+            _targets.Add(Target(path) with { Problem = bad.Message.Replace($"{path}, ", "", StringComparison.Ordinal) });
         }
     }
 
-    private static IEnumerable<CheckTarget> FoldersIn(string root, string folder, IReadOnlyDictionary<string, Expectation>? index) =>
-        Directory.EnumerateDirectories(folder, "*", All).Order(StringComparer.Ordinal).SelectMany(below => InFolder(root, below, index));
-
-    /// <param name="isOwn">Whether the index belongs to this folder. Files that it names must then exist.</param>
-    private static IEnumerable<CheckTarget> FilesIn(string root, string folder, IReadOnlyDictionary<string, Expectation> known, bool isOwn)
+    /// <summary>Adds an entry to <see cref="Skipped"/> if it holds no history of its own.</summary>
+    private bool Skip(string path, bool hasJepsenHistory, bool isInJepsenTest)
     {
-        var files = Directory.EnumerateFiles(folder, "*", All).Select(path => System.IO.Path.GetFileName(path)).Where(IsCalledHistory).ToArray();
-        var chosen = files.Where(name => name.StartsWith("history.edn", StringComparison.Ordinal)).ToArray() is { Length: > 0 } jepsen ? jepsen : files;
-        return chosen.Union(isOwn ? known.Keys : []).Order(StringComparer.Ordinal)
-            .Select(name => System.IO.Path.Combine(folder, name))
-            .Select(path => File(path, System.IO.Path.GetRelativePath(root, path), known));
+        if (WhySkipped(path, hasJepsenHistory, isInJepsenTest) is not { } reason)
+            return false;
+        _skipped.Add(new SkippedFile(path, reason));
+        return true;
     }
 
-    private static CheckTarget File(string path, string name, IReadOnlyDictionary<string, Expectation> index) =>
-        new(path, name, index.GetValueOrDefault(System.IO.Path.GetFileName(path)));
-
-    /// <summary>
-    /// Whether a folder is checked as one history. If it cannot be listed, the error is reported later, when its files are enumerated.
-    /// </summary>
-    private static bool IsWhole(string folder)
+    private static string? WhySkipped(string path, bool hasJepsenHistory, bool isInJepsenTest)
     {
+        var name = Path.GetFileName(path.EndsWith(".gz", StringComparison.Ordinal) ? path[..^3] : path);
+        if (Directory.Exists(path))
+            return name == ".git" ? NoHistory : null;
+        if (hasJepsenHistory && JepsenResults.Contains(name))
+            return "it belongs to the test whose history is history.edn";
+        if (hasJepsenHistory && isInJepsenTest && JepsenCopies.Contains(name))
+            return "it repeats history.edn";
+        var ending = Path.GetExtension(name).ToLowerInvariant();
+        if (PageEndings.Contains(ending))
+            return NoHistory;
+        var isNodeLog = isInJepsenTest && ending is ".log" or ".txt";
+        var isOther = OtherEndings.Contains(ending) || OtherStarts.Any(start => name.StartsWith(start, StringComparison.Ordinal));
+        return (isNodeLog || isOther) && !HoldsHistory(path) ? NoHistory : null;
+    }
+
+    /// <summary>Whether a file is a history in spite of its name. An empty file is not opened, because it may be a pipe.</summary>
+    private static bool HoldsHistory(string path)
+    {
+        if (new FileInfo(RealPath(path)) is not { Exists: true, Length: > 0 })
+            return false;
+        using var bytes = File.OpenRead(path);
         try
         {
-            return IsRunDirectory(folder) || EtcdReport.ClientFiles(folder).Length > 0;
+            return HistoryFile.Read(bytes).Events.Count > 0;
         }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        catch (HistoryFormatException)
         {
             return false;
         }
     }
 
-    private static bool IsRunDirectory(string path) => System.IO.File.Exists(System.IO.Path.Combine(path, "plan.yaml"));
+    private bool IsIndex(string path) =>
+        Path.GetFileName(path) == ExpectationIndex.FileName || (indexFile is not null && RealPath(indexFile) == RealPath(path));
 
-    private static bool IsCalledHistory(string name) =>
-        Endings.Any((name.EndsWith(".gz", StringComparison.Ordinal) ? name[..^3] : name).EndsWith);
+    /// <summary>Whether it is a link to something that is found under its own name, such as <c>latest</c> in a store.</summary>
+    private bool IsLinkWithinRoot(string path) =>
+        new FileInfo(path).LinkTarget is not null
+        && RealPath(path) is var target
+        && Path.Exists(target)
+        && target.StartsWith(RealPath(_root) + Path.DirectorySeparatorChar, StringComparison.Ordinal);
+
+    private CheckTarget Target(string path) => new(path, path == _root ? path : Path.GetRelativePath(_root, path), null);
+
+    /// <summary>The full path, with each link in it resolved.</summary>
+    /// <exception cref="IOException">Links form a cycle.</exception>
+    private static string RealPath(string path)
+    {
+        var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        if (Path.GetDirectoryName(full) is not { } parent)
+            return full;
+        var entry = new FileInfo(Path.Combine(RealPath(parent), Path.GetFileName(full)));
+        return entry.LinkTarget is null ? entry.FullName : RealPath(entry.ResolveLinkTarget(returnFinalTarget: true)!.FullName);
+    }
 }

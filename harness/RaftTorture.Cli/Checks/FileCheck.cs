@@ -1,9 +1,11 @@
 using System.Diagnostics;
+using System.Text;
 using RaftTorture.Checking;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Formats;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running;
+using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Checks;
@@ -87,16 +89,21 @@ internal static class EtcdReport
 
     /// <summary>The folder of the report that a client's file belongs to; any other path is returned as it is.</summary>
     public static string FolderOr(string path) =>
-        new FileInfo(path) is { Exists: true, Name: FileName, Directory: { Parent: { } report } client }
+        new FileInfo(path) is { Exists: true, Name: FileName or $"{FileName}.gz", Directory: { Parent: { } report } client }
         && client.Name.StartsWith(ClientPrefix, StringComparison.Ordinal)
             ? report.FullName
             : path;
+
+    /// <summary>Whether a file or folder at the top of a report is one that etcd's tests write.</summary>
+    public static bool Has(string name) =>
+        name.StartsWith(ClientPrefix, StringComparison.Ordinal) || name.StartsWith("server-", StringComparison.Ordinal)
+        || name is "traffic.json" or "full-history.json" or "patched-history.json";
 
     /// <returns>Empty if the path is not such a folder.</returns>
     public static string[] ClientFiles(string path) => !Directory.Exists(path) ? [] :
     [
         .. Directory.EnumerateDirectories(path, $"{ClientPrefix}*").Order(StringComparer.Ordinal)
-            .Select(client => Path.Combine(client, FileName)).Where(File.Exists),
+            .Select(client => TextFile.Find(Path.Combine(client, FileName))).Where(File.Exists),
     ];
 
     /// <exception cref="PlanException">A file is not such a history. The message names it and the line.</exception>
@@ -104,7 +111,7 @@ internal static class EtcdReport
     {
         using var all = new MemoryStream();
         var (lines, firstLines) = (0, new List<int>());
-        foreach (var text in files.Select(File.ReadAllBytes))
+        foreach (var text in files.Select(file => Encoding.UTF8.GetBytes(TextFile.Read(file))))
         {
             firstLines.Add(lines + 1);
             all.Write([.. text, (byte)'\n']);

@@ -15,8 +15,8 @@ internal static class RunCheck
     public static (CheckedFile File, RunRecord Record) Run(CheckTarget target, CheckOptions options, Action<string> notice)
     {
         var watch = Stopwatch.StartNew();
-        var recorded = RunDirectory.Load(target.Path, notice);
-        var directory = RunDirectory.Open(target.Path);
+        var gaps = new List<string>();
+        var recorded = RunDirectory.Load(target.Path, gaps.Add);
         var reading = watch.Elapsed;
         watch.Restart();
         var plan = recorded.Plan with
@@ -25,8 +25,11 @@ internal static class RunCheck
             CheckBytes = options.MemoryBytes ?? recorded.Plan.CheckBytes,
         };
 
-        // A lockstep test suite has no history of its own. Only its individual tests can be checked again.
-        var record = Sweep.IsFor(plan) ? recorded : TestRun.CheckAgain(directory, recorded, plan, notice);
+        var record = recorded;
+        if (Sweep.IsFor(plan))
+            notice($"{target.Path} is a test suite without a history, so its verdict is the recorded one: check its folder trials too");
+        else
+            record = TestRun.CheckAgain(RunDirectory.Open(target.Path), recorded, plan, notice, gaps);
         CiJobOutput.Summarize(record, notice);
         return (Describe(target, record) with { Reading = reading, Judging = watch.Elapsed }, record);
     }

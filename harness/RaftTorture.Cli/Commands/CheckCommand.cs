@@ -6,6 +6,7 @@ using RaftTorture.Checking.Transactions;
 using RaftTorture.Cli.Checks;
 using RaftTorture.Cli.Help;
 using RaftTorture.Engine.Artifacts;
+using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
@@ -150,8 +151,10 @@ public sealed class CheckCommand
         var options = OptionsOf(parsed);
         foreach (var option in _ignored.Where(option => parsed.GetResult(option) is { Implicit: false }))
             parsed.InvocationConfiguration.Error.WriteLine($"{option.Name} is an option of elle-cli, and has no effect here");
-        var index = parsed.GetValue(_expect) is { } path ? ExpectationIndex.Read(path) : null;
-        var targets = CheckTarget.Find(parsed.GetRequiredValue(_paths), index);
+        var search = new TargetSearch(parsed.GetValue(_expect));
+        var targets = search.Find(parsed.GetRequiredValue(_paths));
+        foreach (var skipped in search.Skipped)
+            parsed.InvocationConfiguration.Error.WriteLine(VisibleText.Sentence($"{skipped.File}: skipped, as {skipped.Reason}"));
         if (parsed.GetValue(_report) is not null && targets.Count != 1)
             throw new PlanException($"--report is for a single history, and there are {targets.Count}: name one");
         if (parsed.GetValue(_report) is { } report)
@@ -163,7 +166,7 @@ public sealed class CheckCommand
             OutputFile.Page.Write(page, html);
         var output = parsed.InvocationConfiguration.Output;
         if (parsed.GetValue(_json))
-            output.WriteLine(CheckJson.Of(files, options, exitCode));
+            output.WriteLine(CheckJson.Of(files, search.Skipped, options, exitCode));
         else
             batch.Show(Terminal.Open(output), files);
         return exitCode;

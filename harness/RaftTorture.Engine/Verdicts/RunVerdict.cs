@@ -207,6 +207,7 @@ internal static class RunVerdict
             or RunEvidence.Description or RuleOutcome.Situation or RuleOutcome.Elections or RuleOutcome.Restart or OperationVerdict.Name
             or PowerCutVerdict.Name
             || (part.Checker == ResourcesVerdict.Name && RuleOutcome.SituationOf(earlier) is not null)
+            || part.Checker == RunEvidence.Unfinished
             || part.Checker.StartsWith(CustomPrefix, StringComparison.Ordinal)),
     ];
 

@@ -273,7 +273,8 @@ public sealed partial class RunDirectory
         if (File.Exists(ResultsFile))
             return ReadDocument<ResultsFile>(ResultsFile);
         notice?.Invoke($"{ResultsFile} is missing: the run ended before it was checked");
-        return new ResultsFile(new Verdict("run", Validity.Unknown, "the run ended before it was checked"), [], []);
+        var unfinished = new Verdict(RunEvidence.Unfinished, Validity.Unknown, "the run ended before it was checked");
+        return new ResultsFile(unfinished with { Checker = "run", Parts = [unfinished] }, [], []);
     }
 
     private static T ReadDocument<T>(string file)

@@ -1,11 +1,12 @@
 using System.Text;
 using RaftTorture.Checking.Formats;
+using RaftTorture.Checking.Histories;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Running.Files;
 
 /// <summary>
-/// Reads text files that people have edited, copied or packed: UTF-8 or UTF-16, with or without a byte-order mark, and compressed with gzip or not.
+/// Reads text files in UTF-8, or in the encoding of their byte-order mark, compressed with gzip or not. A line may have 32 MiB.
 /// </summary>
 public static class TextFile
 {
@@ -22,36 +23,35 @@ public static class TextFile
     public static string Read(string path, int? maxMebibytes = null)
     {
         using var file = File.OpenRead(path);
-        using var bytes = new MemoryStream();
+        var lines = new LineReader(TextDecoder.Open(file, out _));
+        var text = new StringBuilder();
         try
         {
-            var (text, buffer) = (TextDecoder.Open(file, out _), new byte[1 << 16]);
-            while (text.Read(buffer) is > 0 and var count)
+            while (lines.TryRead(out var line))
             {
-                bytes.Write(buffer, 0, count);
-                if (bytes.Length > (long?)maxMebibytes << 20)
+                text.Append(Strict.GetString(line)).Append(lines.HasNewline ? "\n" : "");
+                if (text.Length > (long?)maxMebibytes << 20)
                     throw new PlanException($"{path} is larger than the limit of {maxMebibytes} MiB");
             }
 
-            return Strict.GetString(bytes.GetBuffer(), 0, (int)bytes.Length);
+            return text.ToString();
         }
         catch (DecoderFallbackException damage)
         {
-            var line = 1 + bytes.GetBuffer().AsSpan(0, Math.Clamp(damage.Index, 0, (int)bytes.Length)).Count((byte)'\n');
-            throw new PlanException($"{path}, line {line}: this is not valid UTF-8: save the file in that encoding", damage);
+            throw new PlanException($"{path}, line {lines.LineNumber}: this is not valid UTF-8: save the file in that encoding", damage);
         }
-        catch (InvalidDataException damage)
+        catch (HistoryFormatException damage)
         {
-            throw new PlanException($"{path}: the gzip data is truncated or damaged", damage);
+            throw new PlanException($"{path}, line {damage.LineNumber}: {damage.Reason}", damage);
         }
     }
 
     /// <summary>Reads a long file line by line. Invalid characters are replaced.</summary>
-    /// <exception cref="IOException">The file cannot be read, or is damaged.</exception>
+    /// <exception cref="IOException">The file cannot be read, is damaged, or has a line that is too long.</exception>
     public static IEnumerable<string> Lines(string path)
     {
         using var file = File.OpenRead(path);
-        using var text = new StreamReader(TextDecoder.Open(file, out _));
+        var lines = new LineReader(TextDecoder.Open(file, out _));
         while (Next() is { } line)
             yield return line;
 
@@ -59,11 +59,11 @@ public static class TextFile
         {
             try
             {
-                return text.ReadLine();
+                return lines.TryRead(out var line) ? Encoding.UTF8.GetString(line.TrimEnd((byte)'\r')) : null;
             }
-            catch (Exception damage) when (damage is InvalidDataException or DecoderFallbackException)
+            catch (HistoryFormatException damage)
             {
-                throw new IOException($"{path} is cut off or damaged", damage);
+                throw new IOException($"{path}, line {damage.LineNumber}: {damage.Reason}", damage);
             }
         }
     }

@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using RaftTorture.Scenarios.Plans;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
-using Tokens = YamlDotNet.Core.Tokens;
 
 namespace RaftTorture.Running.Files;
 
@@ -16,6 +15,8 @@ internal sealed partial class YamlValidation(string yaml, string file)
 
     /// <summary>The limit for the total size of all expanded aliases. Each value counts as its length plus one.</summary>
     private const int MaxAliasedCharacters = 1_000_000;
+
+    private const int MaxQuotedCharacters = 200;
 
     /// <summary>
     /// Characters that look like a space or are invisible, but are text to YAML. They come from web pages and word processors.
@@ -31,19 +32,21 @@ internal sealed partial class YamlValidation(string yaml, string file)
     {
         var scanner = new LookaheadScanner(yaml);
         var parser = new Parser(scanner);
-        var lastLine = 1L;
         try
         {
             while (parser.MoveNext())
-            {
                 Accept(parser.Current!);
-                if (parser.Current is Scalar { Value.Length: > 0 } text) // Other events may have the position of what follows them.
-                    lastLine = text.End.Line;
-            }
         }
-        catch (Exception problem) when (IsSyntaxError(problem))
+        catch (YamlException problem)
         {
-            throw FindFence() ?? BadSpace(lastLine, scanner.CurrentPosition.Line) ?? SyntaxError(problem, scanner.CurrentPosition.Line);
+            var since = problem.Start.Line < problem.End.Line ? $" (from line {problem.Start.Line} on)" : "";
+            var hasPosition = problem.End != Mark.Empty; // The error for a tab has none.
+            throw RefusalOfLine(hasPosition ? problem.End.Line : scanner.CurrentPosition.Line, problem.Message.TrimEnd('.') + since);
+        }
+        catch (Exception problem) when (problem is InvalidOperationException or ArgumentException)
+        {
+            // The library throws these, without a position, for some brackets and escapes.
+            throw RefusalOfLine(scanner.CurrentPosition.Line, "this is not valid YAML: check the brackets and escapes up to here");
         }
     }
 
@@ -56,8 +59,9 @@ internal sealed partial class YamlValidation(string yaml, string file)
         switch (e)
         {
             case Scalar scalar:
+                // This is valid YAML, but not what its author sees: after a comma, such a space becomes part of the next item.
                 if (scalar.Style == ScalarStyle.Plain && HasOddSpace(scalar.Value))
-                    throw BadSpace(line, e.End.Line) ?? OddSpaceIn(line, OddSpaceInText().Match(scalar.Value));
+                    throw RefusalOfLine(line, "there is a no-break or invisible space: use an ordinary one, or put the text in quotes");
                 if (_open.TryPeek(out var parent) && parent is { Keys: { } keys } && parent.Count % 2 == 0 && !keys.Add(scalar.Value))
                     throw Refusal(line, $"{scalar.Value} is given twice: keep one of them");
                 Add(new Node(scalar.Anchor) { Characters = 1 + scalar.Value.Length }, line);
@@ -98,92 +102,31 @@ internal sealed partial class YamlValidation(string yaml, string file)
             throw Refusal(line, $"lists and mappings nest deeper than the limit of {MaxDepth}");
     }
 
-    /// <summary>Finds the fence of a Markdown code block, which was copied along with the file.</summary>
-    private PlanException? FindFence() => Fence().Match(yaml) is { Success: true } found && found.Groups["fence"] is var fence
-        ? Refusal(yaml.AsSpan(0, fence.Index).Count('\n') + 1, $"{fence.Value} is a Markdown fence: keep only the YAML between the fences")
-        : null;
-
-    /// <summary>Finds the tab or unusual space that may have caused an error. The library reports a different line, and no cause.</summary>
-    private PlanException? BadSpace(long firstLine, long lastLine)
+    /// <summary>A refusal that quotes the line, with its invisible characters spelled out.</summary>
+    private PlanException RefusalOfLine(long line, string reason)
     {
-        var lines = yaml.ReplaceLineEndings("\n").Split('\n');
-        for (var line = firstLine; line <= Math.Min(lastLine, lines.Length); line++)
-        {
-            if (OddSpaceInLine().Match(lines[line - 1]) is { Success: true } odd)
-                return OddSpaceIn(line, odd);
-            if (IndentingTab().IsMatch(lines[line - 1]))
-                return Refusal(line, "this line is indented with a tab: use spaces");
-        }
+        var lines = yaml.ReplaceLineEndings("\n").TrimEnd('\n').Split('\n');
+        line = Math.Clamp(line, 1, lines.Length); // The end of the file counts as another line.
+        var previous = line > 1 ? lines[line - 2] : "";
 
-        return null;
+        // The library notices a wrong space after a colon only in the next line.
+        var before = Invisible().IsMatch(previous) ? $" The line before is: {Quote(previous)}." : "";
+        return Refusal(line, $"{reason}.{before} The line is: {Quote(lines[line - 1])}");
     }
 
-    private PlanException OddSpaceIn(long line, Match found)
+    private static string Quote(string line)
     {
-        var space = found.Groups["space"].Value[0];
-        var name = space == '\u00A0' ? "a no-break space" : "an unusual space";
-        return Refusal(line, $"there is {name} (U+{(int)space:X4}): replace it with an ordinary space, or put the text in quotes");
+        var start = line.Length > MaxQuotedCharacters ? $"{line[..MaxQuotedCharacters]}..." : line;
+        return Invisible().Replace(start, found => $"<U+{(int)found.Value[0]:X4}>");
     }
-
-    /// <summary>Rewords a syntax error of the YAML library, whose messages use the terms of its grammar.</summary>
-    private PlanException SyntaxError(Exception problem, long scannedLine)
-    {
-        var line = (problem as YamlException)?.Start.Line ?? scannedLine;
-        if (Says("escape") || Says("hexadecimal") || Says("surrogate"))
-            return Refusal(scannedLine, @"in double quotes a backslash begins an escape: write \\, or use single quotes");
-        if (Says("quoted scalar,"))
-            return Refusal(line, "a quote is not closed");
-        if (UnclosedBracket() is var (bracket, opened))
-            return Refusal(opened, $"a {bracket} is not closed");
-        return Says("cannot start any token") || Says("anchor") || Says("a tag") || Says("directive")
-            ? Refusal(scannedLine, "a text that begins with a character such as @, %, & or ! needs quotes")
-            : Refusal(line, "this is not valid YAML: check the indentation, the space after each colon, and the quotes around texts");
-
-        bool Says(string words) => problem.Message.Contains(words, StringComparison.Ordinal);
-    }
-
-    /// <summary>The library reports an unclosed bracket in a later line, or with an exception that has no line.</summary>
-    private (char Bracket, long Line)? UnclosedBracket()
-    {
-        var open = new Stack<(char Bracket, long Line)>();
-        var scanner = new Scanner(new StringReader(yaml));
-        try
-        {
-            // After an error the scanner would repeat it for ever. With many open brackets it is slow.
-            while (open.Count <= MaxDepth && scanner.MoveNext() && scanner.Current is not Tokens.Error)
-            {
-                if (scanner.Current is Tokens.FlowSequenceStart or Tokens.FlowMappingStart)
-                    open.Push((scanner.Current is Tokens.FlowSequenceStart ? '[' : '{', scanner.Current.Start.Line));
-                else if (scanner.Current is Tokens.FlowSequenceEnd or Tokens.FlowMappingEnd)
-                    open.TryPop(out _);
-            }
-        }
-        catch (Exception again) when (IsSyntaxError(again))
-        {
-            // The brackets up to here are known.
-        }
-
-        return open.Count > 0 ? open.Last() : null;
-    }
-
-    /// <summary>Whether an exception is a syntax error. The library throws the last two types for some brackets and escapes.</summary>
-    private static bool IsSyntaxError(Exception problem) => problem is YamlException or InvalidOperationException or ArgumentException;
 
     private PlanException Refusal(long line, string reason) => new($"{file}, line {line}: {reason}");
 
     [GeneratedRegex($"(^-?|:)(?<space>{OddSpace})|(?<space>{OddSpace})(#|$)", RegexOptions.ExplicitCapture)]
     private static partial Regex OddSpaceInText();
 
-    /// <summary>Matches an unusual space that is not in a comment.</summary>
-    [GeneratedRegex($"^[^#]*?(?<space>{OddSpace})", RegexOptions.ExplicitCapture)]
-    private static partial Regex OddSpaceInLine();
-
-    /// <summary>Matches no indented fence after the first line, because that may belong to a block of text.</summary>
-    [GeneratedRegex(@"(^|\A\s+)(?<fence>```|~~~)", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
-    private static partial Regex Fence();
-
-    [GeneratedRegex(@"^[ -]*\t")]
-    private static partial Regex IndentingTab();
+    [GeneratedRegex($@"\p{{Cc}}|{OddSpace}")]
+    private static partial Regex Invisible();
 
     /// <summary>The size of a value with its aliases expanded.</summary>
     private sealed record Node(AnchorName Anchor)

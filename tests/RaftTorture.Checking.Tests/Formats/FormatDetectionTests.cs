@@ -31,11 +31,22 @@ internal sealed class FormatDetectionTests
 
     /// <summary>Older versions of PowerShell write UTF-16 when output is redirected with <c>&gt;</c>.</summary>
     [Test]
-    public void Files_in_UTF_16_are_read([Values] bool isBigEndian, [Values] bool hasMark, [Range(0, 3)] int sample)
+    public void Files_in_UTF_16_are_read([Values] bool isBigEndian, [Range(0, 3)] int sample)
     {
         var utf16 = new UnicodeEncoding(isBigEndian, byteOrderMark: true);
-        byte[] bytes = [.. hasMark ? utf16.GetPreamble() : [], .. utf16.GetBytes(Samples.All[sample])];
+        byte[] bytes = [.. utf16.GetPreamble(), .. utf16.GetBytes(Samples.All[sample])];
         Assert.That(Reading.Of(bytes).Events, Is.EqualTo(Reading.Of(Samples.All[sample]).Events));
+    }
+
+    [Test]
+    public void UTF_16_without_a_byte_order_mark_is_refused([Range(0, 3)] int sample) =>
+        Assert.That(() => Reading.Of(Encoding.Unicode.GetBytes(Samples.All[sample])), Throws.TypeOf<HistoryFormatException>());
+
+    [Test]
+    public void A_tar_archive_is_refused_although_it_contains_a_log()
+    {
+        var archive = "jepsen.log".PadRight(257, '\0') + "ustar".PadRight(255, '\0') + "\n" + Samples.Log;
+        Assert.That(() => Reading.Of(archive), Throws.TypeOf<HistoryFormatException>().With.Message.Contains("tar"));
     }
 
     [Test]
@@ -55,7 +66,7 @@ internal sealed class FormatDetectionTests
     [Test]
     public void An_unsupported_compression_is_named_in_the_error() =>
         Assert.That(() => Reading.Of([0x28, 0xB5, 0x2F, 0xFD, 0x24, 0x05]),
-            Throws.TypeOf<HistoryFormatException>().With.Message.Contains("the file is compressed with zstd: decompress it first"));
+            Throws.TypeOf<HistoryFormatException>().With.Message.Contains("the file is packed with zstd: unpack it first"));
 
     [Test]
     public void A_file_of_two_formats_is_an_error_where_the_second_begins() => Assert.Multiple(() =>

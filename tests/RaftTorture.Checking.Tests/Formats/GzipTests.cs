@@ -38,6 +38,18 @@ internal sealed class GzipTests
     }
 
     [Test]
+    public void Every_proper_prefix_of_a_gzip_file_is_an_error()
+    {
+        var packed = Reading.Pack(Samples.JsonLines);
+        for (var length = 2; length < packed.Length; length++)
+            Assert.That(() => Reading.Of(packed[..length]), Throws.TypeOf<HistoryFormatException>(), $"{length} bytes");
+    }
+
+    [Test]
+    public void Text_that_was_appended_to_a_gzip_file_is_an_error([Values("\n", "\u001F", "{}\n")] string text) => Assert.That(
+        () => Reading.Of([.. Packed, .. System.Text.Encoding.UTF8.GetBytes(text)]), Throws.TypeOf<HistoryFormatException>());
+
+    [Test]
     public void A_corrupted_byte_in_a_gzip_file_is_an_error()
     {
         byte[] damaged = [.. Packed];

@@ -1,3 +1,4 @@
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Checking.Tests.Formats;
@@ -28,12 +29,33 @@ internal sealed class JepsenLogFormatTests
     public void What_follows_the_value_is_the_error() =>
         Assert.That(Reading.Of("1\t:invoke\t:cas\t[1 2]\n1\t:fail\t:cas\t[1 2]\tsql: OK 1 row\n").Events[1].Error, Is.EqualTo("sql: OK 1 row"));
 
-    [Test]
-    public void A_last_line_without_a_newline_is_dropped_because_it_may_be_truncated()
+    [TestCase("1 :ok :read 12", Validity.Valid)]
+    [TestCase("1 :ok :read nil", Validity.Invalid)]
+    [TestCase("1 :ok :read 1\n", Validity.Invalid)]
+    [TestCase("1 :ok :read 1", Validity.Unknown, Description = "It may have been 12.")]
+    [TestCase("1 :ok :read 1\n2 :invoke :write 3", Validity.Invalid)]
+    [TestCase("1 :ok :read 12\n1 :inv", Validity.Unknown)]
+    public void A_last_line_without_a_newline_is_checked_but_proves_no_violation_if_it_may_be_cut_off(string end, Validity validity)
     {
-        var file = Reading.Of("1\t:invoke\t:read\tnil\n1\t:ok\t:read\t12");
-        Assert.That((file.IsTruncated, file.Events.Count), Is.EqualTo((true, 1)));
+        var log = Reading.Of($"1 :invoke :write 12\n1 :ok :write 12\n1 :invoke :read nil\n{end}");
+        Assert.That(HistoryCheck.Run(log, new HistoryCheckOptions()).Verdict.Validity, Is.EqualTo(validity));
     }
+
+    [TestCase("1 :invoke :read nil\nsomething else\n")]
+    [TestCase("1 :invoke :read nil\n1 :ok :read 1 2 :invoke :read nil\n")]
+    [TestCase("INFO jepsen.util - 1 :invoke :read nil\nINFO jepsen.util - p1 :ok :read 1\n")]
+    [TestCase("INFO jepsen.util - 1 :invoke :read nil\nINFO jepsen.util - 1 ok read 1\n")]
+    [TestCase("INFO jepsen.util - 1 :invoke :read nil\nINFO my.logger - 1 :ok :read 1\n")]
+    [TestCase("INFO jepsen.util - 1 :invoke :read nil\n{:process 1, :type :ok, :f :read, :value 1}\n")]
+    [TestCase("INFO jepsen.util - 1 :invoke :read nil\n{\"type\": \"ok\", \"process\": 1, \"f\": \"read\", \"value\": 1}\n")]
+    public void A_line_that_may_be_an_operation_is_never_skipped(string text) =>
+        Assert.That(() => Reading.Of(text), Throws.TypeOf<HistoryFormatException>().With.Property("LineNumber").EqualTo(2));
+
+    [TestCase("1 :invoke :read nil\n1 :fail :read nil an error\n  at its second line\n")]
+    [TestCase("1 :invoke :read nil\n  1 :ok :read nil\n")]
+    [TestCase("jepsen.util - 1 :invoke :read nil\njepsen.util - 1 :ok :read 1\n{:op\n {:process 1, :type :ok :f :read}}\n")]
+    public void Indentation_errors_of_several_lines_and_the_analysis_are_accepted(string text) =>
+        Assert.That(Reading.Of(text).Events, Has.Count.EqualTo(2));
 
     [TestCase("1\t:invoke\t:read\tnil\n1\t:ok\t:read\t[1\n", "line 2: the bracket opened here")]
     [TestCase("1\t:invoke\t:read\tnil\n1\t:gone\t:read\t1\n", "line 2: :type must be")]

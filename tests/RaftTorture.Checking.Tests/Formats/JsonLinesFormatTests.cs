@@ -27,7 +27,7 @@ internal sealed class JsonLinesFormatTests
         Assert.That(
             () => Reading.Of(Invoke + "{\"f\":\"" + new string('x', 40_000_000) + "\"}\n"),
             Throws.TypeOf<HistoryFormatException>()
-                .With.Message.EqualTo("history line 2: the event is longer than the limit of 32 MiB"));
+                .With.Message.EqualTo("history line 2: the line is longer than the limit of 32 MiB"));
 
     [TestCase("""{"process":1,"type":"invoke","f":"write","val":5}""", "the event has no \"value\" (\"val\" is unknown)")]
     [TestCase("""{"process":1,"type":"invoke","f":"enqueue"}""", "the event has no \"value\": write null if there is none")]

@@ -22,7 +22,7 @@ public sealed class CheckBadFilesTests
         Case("A_number_too_large",
             """{"process":1,"type":"invoke","f":"write","value":1e999}""" + "\n",
             "line 1: \"value\" must be a whole number of at most 64 bits"),
-        Case("A_long_line", "{\"f\":\"" + new string('x', 34_000_000), "line 1: the event is longer than the limit of 32 MiB"),
+        Case("A_long_line", "{\"f\":\"" + new string('x', 34_000_000), "line 1: the line is longer than the limit of 32 MiB"),
         Case("Garbage", "\u0001\u0002\uFFFD\u0003", "line 1: not a history: expected JSON lines, EDN or a Jepsen log"),
         Case("Nothing", "", "line 1: the file is empty"),
         Case("Brackets_that_do_not_close", "[{:process 1, :type :invoke, :f :read}\n",
@@ -57,7 +57,7 @@ public sealed class CheckBadFilesTests
     public async Task A_folder_without_histories_gives_a_one_line_error()
     {
         Directory.CreateDirectory(_folder.In("nothing"));
-        await AssertBadAsync(_folder.In("nothing"), "has neither runs nor histories (.jsonl, .edn, .log, .txt, each with or without .gz)");
+        await AssertBadAsync(_folder.In("nothing"), "has neither runs nor histories");
     }
 
     [Test]

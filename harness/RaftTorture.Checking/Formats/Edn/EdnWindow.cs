@@ -70,7 +70,7 @@ internal sealed class EdnWindow(Stream stream, int usualBytes)
         (_start, _end) = (0, rest.Length);
         for (var line = LineAt(_end); _end < _buffer.Length && !IsLast;)
         {
-            var count = Gzip.Read(stream, _buffer.AsSpan(_end), line);
+            var count = TextDecoder.Read(stream, _buffer.AsSpan(_end), line);
             line += _buffer.AsSpan(_end, count).Count((byte)'\n');
             (_end, IsLast) = (_end + count, count == 0);
         }
