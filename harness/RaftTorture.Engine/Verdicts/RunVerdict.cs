@@ -69,7 +69,8 @@ internal static class RunVerdict
             evidence.Receipts.Any(receipt => receipt.IsWipe()) ? null : TraceVerdictBuilder.Check(plan, directory, traceFile),
         ];
         var own = (custom ?? []).Select(checker => CheckCustom(checker, history, limits));
-        var verdict = Compose(OperationVerdict.Excuse(plan, [.. parts.OfType<Verdict>(), .. own], evidence.Receipts, checks ?? new()));
+        var all = OperationVerdict.Excuse(plan, [.. parts.OfType<Verdict>(), .. own], evidence.Receipts, checks ?? new());
+        var verdict = Compose(schedule.Kinds.Contains(FaultKind.Point) ? [.. ProcessesVerdict.ExcuseInterruptedCalls(all)] : all);
         var script = evidence.Witnessed.FirstOrDefault(part => part.Checker == OperationVerdict.Name);
         if (OperationVerdict.SkipsFinalChecks(script))
             return verdict;

@@ -23,6 +23,18 @@ public sealed class LivenessVerdictTests
     public void An_exit_with_an_external_or_unknown_cause_is_not_a_crash(int code, Validity expected) =>
         Assert.That(ProcessesVerdict.Of([new NodeExit("n2", code, "node n2 ended")]).Validity, Is.EqualTo(expected));
 
+    [TestCase("Interrupted system call", Validity.Unknown)]
+    [TestCase("Bad file descriptor", Validity.Invalid)]
+    public void A_crash_that_crash_points_may_have_caused_is_no_finding_but_wrong_data_is(string error, Validity expected)
+    {
+        var crash = ProcessesVerdict.Of([new NodeExit("n1", 1, "n1 exited") { Crash = new($"fsync: {error}") }]);
+        Verdict[] parts = [crash, new(LivenessVerdict.Name, Validity.Invalid, ""), new("linearizable", Validity.Invalid, "")];
+
+        var validities = ProcessesVerdict.ExcuseInterruptedCalls(parts).Select(part => part.Validity);
+
+        Assert.That(validities, Is.EqualTo([expected, expected, Validity.Invalid]));
+    }
+
     [Test]
     public void A_node_that_exits_with_0_gets_advice_about_a_supervisor()
     {
