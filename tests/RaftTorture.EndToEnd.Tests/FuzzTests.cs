@@ -80,15 +80,16 @@ public class FuzzTests : SweepFixture
         Assert.That(exitCode, Is.Zero, output + error);
     }
 
-    [Test]
-    public async Task An_episode_passes_on_a_correct_system_without_root()
+    [TestCase(" crash=kill", 0)]
+    [TestCase("", ExitCode.Unknown)]
+    public async Task Without_root_a_kill_passes_and_a_power_cut_is_not_tested(string setting, int expected)
     {
-        string[] flags = ["--system", TinyRaft(), "--episode", "catch-up/deposed: lost at message 1, power-cut at disk 1"];
+        string[] flags = ["--system", TinyRaft(), "--episode", $"catch-up/deposed{setting}: lost at message 1, power-cut at disk 1"];
         using var run = TortureRun.StartFuzz(Privileges.Under(Privileges.OfUser), flags);
 
         var (exitCode, output, error) = await run.EndAsync();
 
-        Assert.That(exitCode, Is.Zero, output + error);
+        Assert.That(exitCode, Is.EqualTo(expected), output + error);
         Assert.That(output, Does.Contain("is about to call fsync on 'raft.jsonl' (step 'disk 1')").And.Contain("is killed and restarts"));
         Assert.That(TortureRun.ProcessesWith(Folder), Is.Empty);
     }
@@ -96,7 +97,8 @@ public class FuzzTests : SweepFixture
     [Test]
     public async Task Overlapping_faults_pass_on_a_correct_system_with_small_buffers_and_without_root()
     {
-        const string episode = "catch-up/deposed tail=9 values=9000 buffer=4096: hang at disk 1, hold-both node +3, power-cut third +2";
+        const string episode =
+            "catch-up/deposed tail=9 values=9000 buffer=4096 crash=kill: hang at disk 1, hold-both node +3, power-cut third +2";
         using var run = TortureRun.StartFuzz(Privileges.Under(Privileges.OfUser), "--system", TinyRaft(), "--episode", episode);
 
         var (exitCode, output, error) = await run.EndAsync();
@@ -122,7 +124,7 @@ public class FuzzTests : SweepFixture
     [Test, Smoke]
     public async Task The_reference_node_passes_an_episode_for_each_operator_command()
     {
-        string[] episodes = ["take-snapshot/leader: power-cut at disk 1", "transfer/equal: lost at message 1", "members/join"];
+        string[] episodes = ["take-snapshot/leader crash=kill: power-cut at disk 1", "transfer/equal: lost at message 1", "members/join"];
         using var run = TortureRun.StartFuzz([], [.. episodes.SelectMany(episode => (string[])["--episode", episode])]);
 
         var (exitCode, output, error) = await run.EndAsync();

@@ -191,12 +191,11 @@ public class RulesTests : SweepFixture
         var (exitCode, output, error) = await run.EndAsync();
 
         Assert.That(exitCode, Is.EqualTo(2), output + error);
-        Assert.That(Fact(run, "durable-vote", "state"), Is.EqualTo("Held"));
         Assert.That(Fact(run, "late-request", "state"), Is.EqualTo("Held"));
         var cases = XDocument.Load(Path.Combine(run.RunDirectory, "junit.xml")).Descendants("testcase").ToList();
         Assert.That(cases.Select(each => each.Attribute("name")!.Value), Is.EqualTo(["durable-vote", "late-request", "durable-entry"]));
-        Assert.That(cases[2].Element("skipped")!.Attribute("message")!.Value, Does.Contain("needs a power cut"));
-        Assert.That($"{run.Results()}", Does.Contain("The power cut was replaced by kill -9"));
+        var whySkipped = cases.Select(each => each.Element("skipped")?.Attribute("message")!.Value ?? "");
+        Assert.That(whySkipped.Select(why => why.Contains("needs a power cut")), Is.EqualTo([true, false, true]));
         Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "results.sarif")), Does.Not.Contain("durable-entry"));
         Assert.That(TortureRun.ProcessesWith(Folder), Is.Empty);
     }

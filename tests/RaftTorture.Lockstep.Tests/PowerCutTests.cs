@@ -59,7 +59,9 @@ internal sealed class PowerCutTests
     [TestCase(true, null, false)]
     [TestCase(true, "/var/log/server.log", false)]
     [TestCase(true, "/var/wal/0001.wal", true)]
-    [TestCase(false, "/var/wal/raft.log", true)]
+    [TestCase(true, "/var/lib/raft.log", true)]
+    [TestCase(true, "/var/lib/000017.log", true)]
+    [TestCase(false, "/var/lib/n1.log", true)]
     [TestCase(false, null, true)]
     public void A_power_cut_misses_unless_the_nodes_write_only_debug_logs_elsewhere(bool hasData, string? elsewhere, bool misses)
     {

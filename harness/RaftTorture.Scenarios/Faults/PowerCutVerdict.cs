@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
+using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Faults;
 
 /// <summary>Decides whether power cuts test durability. They do only if they hit the data that the nodes write.</summary>
-internal static class PowerCutVerdict
+internal static partial class PowerCutVerdict
 {
     /// <summary>The name of the part of a verdict, of the lockstep check, and of the gap that accepts either.</summary>
     public const string Name = "power-cuts";
@@ -17,7 +18,8 @@ internal static class PowerCutVerdict
     public static string? WhyMissed(IReadOnlyList<WrittenFiles> nodes)
     {
         var hasData = nodes.Count == 0 || nodes.Any(node => node.HasData);
-        var elsewhere = nodes.SelectMany(node => node.Elsewhere).Where(path => !hasData || !MayBeOutput(path)).Distinct().ToList();
+        var elsewhere = nodes.SelectMany(node => node.Elsewhere).Distinct()
+            .Where(path => !hasData || !OutputName().IsMatch(Path.GetFileName(path))).ToList();
         if (hasData && elsewhere is [])
             return null;
         var files = elsewhere is [] ? "nothing to" : $"{string.Join(", ", elsewhere.Take(3))}, outside";
@@ -28,8 +30,9 @@ internal static class PowerCutVerdict
     public static Verdict NotTested(string why) =>
         new(Name, Validity.Unknown, $"it was not tested {Question}, because {WorldCatalog.WithoutAdviceToOmit(why)}");
 
-    /// <summary>Whether a name suggests a debug log. A Raft log may have such a name too, so it counts only beside other data.</summary>
-    private static bool MayBeOutput(string path) => Path.GetExtension(path) is ".log" or ".out" or ".err" or ".txt" or ".pid" or ".lock";
+    /// <summary>Matches the names of debug logs. A Raft log may have such a name too, so it counts only beside other data.</summary>
+    [GeneratedRegex(@"\.(out|err|pid|lock)$|^(?!.*(raft|wal|journal|entries)|\d+\.).*\.(log|txt)$", RegexOptions.ExplicitCapture)]
+    private static partial Regex OutputName();
 }
 
 /// <summary>The files that a node has written since its cluster was ready.</summary>
