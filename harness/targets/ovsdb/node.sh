@@ -9,6 +9,9 @@ if [ ! -e "$database" ]; then
     rm -f "$database.new"
     if [ $# -gt 4 ]; then
         ovsdb-tool join-cluster "$database.new" test "tcp:$2:6644" $(shift 4; printf 'tcp:%s:6644 ' "$@")
+    elif [ -e "$1.started" ] && [ "$2" = "$3" ]; then
+        echo "the first node has lost its database, and must not create a second cluster" >&2
+        exit 1
     elif [ "$2" = "$3" ]; then
         ovsdb-tool create-cluster "$database.new" "$here/kv.ovsschema" "tcp:$2:6644"
     else
@@ -16,6 +19,7 @@ if [ ! -e "$database" ]; then
     fi
     mv "$database.new" "$database"
     sync "$1"
+    : > "$1.started"
 fi
 # The relay gets a relative path, because the address of a Unix socket has at most 107 bytes.
 cd "${control%/*}/"
