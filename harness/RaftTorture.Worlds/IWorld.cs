@@ -128,6 +128,11 @@ internal interface IWorldNode : INode
 
     /// <summary>Whether its last start was of the second version, in clusters with two.</summary>
     bool RunsOtherVersion => false;
+
+    /// <summary>Lets its current process exit, because it is being removed. A panic or an abort is still a finding.</summary>
+    void AllowCleanExit()
+    {
+    }
 }
 
 /// <summary>The disk or directory that holds a node's data. Usable whether or not the node runs.</summary>

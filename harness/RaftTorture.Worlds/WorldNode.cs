@@ -24,7 +24,7 @@ internal sealed class WorldNode : IWorldNode, IDisposable
     private readonly ISystem _system;
     private readonly IReadOnlyList<NodeEndpoint> _all;
     private readonly IKernel _kernel;
-    private volatile IWorldProcess? _lastAnswering, _lastSilent;
+    private volatile IWorldProcess? _lastAnswering, _lastSilent, _leaving;
 
     /// <param name="all">The initial members of the cluster, including this node.</param>
     /// <param name="logDirectory">The directory for its log.</param>
@@ -35,7 +35,7 @@ internal sealed class WorldNode : IWorldNode, IDisposable
         Log = new NodeLog(Path.Combine(logDirectory, "node.log"))
         {
             Echo = line => Logged?.Invoke(Id, line),
-            IsExcused = line => How.IsDamaged
+            IsExcused = line => How.IsDamaged || (IsLeaving && !LogsVerdict.IsPanic(line))
                 || (Process is { IsAlive: true, IsEndExpected: true } && !(Process == Stopped.Process && LogsVerdict.IsPanic(line))),
         };
     }
@@ -55,6 +55,9 @@ internal sealed class WorldNode : IWorldNode, IDisposable
 
     /// <summary>How to start the node. All values are set.</summary>
     public StartHow How { get; private set; } = new(Joins: false, IsOtherVersion: false);
+
+    /// <summary>Whether its process runs, and may exit because it is being removed.</summary>
+    public bool IsLeaving => _leaving is { IsAlive: true };
 
     /// <summary>The command of its first start; null before that.</summary>
     public NodeLaunch? FirstLaunch { get; set; }
@@ -85,6 +88,8 @@ internal sealed class WorldNode : IWorldNode, IDisposable
 
     public void Remember(StartHow how) =>
         How = new StartHow(how.Joins ?? How.Joins, how.IsOtherVersion ?? How.IsOtherVersion, how.IsDamaged || How.IsDamaged);
+
+    public void AllowCleanExit() => _leaving = Process;
 
     public void Begin(IWorldProcess process)
     {
@@ -220,7 +225,7 @@ internal sealed class WorldNode : IWorldNode, IDisposable
     /// SIGSEGV is unexpected.
     /// </summary>
     public bool IsSurprise(IWorldProcess process, int code) => code == MemoryErrors.SegfaultCode || HasCrashedInShutdown(process, code)
-        || ((process.HasServed || NodeExit.IsCrash(code))
+        || (((process.HasServed && process != _leaving) || NodeExit.IsCrash(code))
             && (!process.IsEndExpected || (ReferenceEquals(process, Killed) && code != process.KilledCode)));
 
     /// <summary>

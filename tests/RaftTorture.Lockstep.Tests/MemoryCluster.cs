@@ -419,6 +419,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public void AllowExit(string node, bool isAllowed = true) => _nodes[node].MayExit = isAllowed;
 
+    public void AllowCleanExit(string node) => AllowExit(node);
+
     public IReadOnlyList<WrittenFiles> FindWrittenFiles() => [_system.WrittenFiles];
 
     public void Wipe(string node)

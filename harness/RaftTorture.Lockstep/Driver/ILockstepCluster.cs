@@ -136,6 +136,9 @@ internal interface ILockstepCluster
     /// <param name="isAllowed">False revokes the permission.</param>
     void AllowExit(string node, bool isAllowed = true);
 
+    /// <summary>Lets a node that is being removed exit. As in a shutdown, a panic or an abort is still a finding.</summary>
+    void AllowCleanExit(string node);
+
     /// <summary>Marks an exit that has just happened as expected, so that it is not a finding.</summary>
     /// <param name="isExcused">False makes it a finding again.</param>
     /// <returns>What happened, with the end of the node's log.</returns>

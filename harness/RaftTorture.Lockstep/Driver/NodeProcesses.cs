@@ -155,7 +155,7 @@ internal sealed class NodeProcesses(Conductor c)
     private void Started(Member node)
     {
         if (node.IsLeaving)
-            c.Cluster.AllowExit(node.Name); // An election may restart a voter whose removal is pending.
+            c.Cluster.AllowCleanExit(node.Name); // An election may restart a voter whose removal is pending.
         c.Checks.Publish(new ClusterEvent.NodeStarted(node));
         c.Step(() => c.Cluster.Nodes.Tick(node.Name, 0));
         c.Status.Refresh(node);

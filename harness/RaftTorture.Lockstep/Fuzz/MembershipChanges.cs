@@ -73,7 +73,7 @@ internal sealed class MembershipChanges(Conductor c)
         }
 
         (node.IsLeaving, node.IsBeingReplaced, node.WasReplaced) = (true, true, true);
-        c.Cluster.AllowExit(node.Name);
+        c.Cluster.AllowCleanExit(node.Name);
         _all.RemoveAll(each => each.Node == node);
         _all.Add(new Replacement(node));
         return _all[^1];

@@ -25,8 +25,8 @@ internal sealed class Replacement(
     /// <exception cref="Kernel.KernelException">Its disk cannot be erased.</exception>
     public async Task<FaultEffect> ReplaceAsync(IWorldNode node, CancellationToken cancellation)
     {
-        if (membership.IsRemovalForGood && node.Process is { } process)
-            process.IsEndExpected = true; // It exits when it learns of its removal, possibly later than the harness.
+        if (membership.IsRemovalForGood)
+            node.AllowCleanExit(); // It exits when it learns of its removal, possibly later than the harness.
         var left = await membership.ShrinkAsync(node, cancellation);
         if (!left.Confirmed)
             return left;

@@ -88,6 +88,21 @@ public sealed class RestartInjectorTests
         Assert.That(node.IsSurprise(new PaperProcess(1_000_000_000), code), Is.EqualTo(isSurprise));
     }
 
+    [TestCase(1, "fatal: this member was removed", false, false)]
+    [TestCase(128 + 6, "panic: no progress for n1", false, true)]
+    [TestCase(128 + 6, "panic: fsync failed", true, false)]
+    public void A_removed_node_may_exit_but_may_crash_only_after_a_disk_error(int code, string line, bool hasDiskError, bool isFinding)
+    {
+        using var directory = new TemporaryDirectory();
+        using var node = new WorldNode(new("n1", System.Net.IPAddress.Loopback, "/data"), [], null!, null!, directory.Path);
+        var process = new PaperProcess(1_000_000_000) { HasServed = true, IsEndExpected = hasDiskError };
+        node.Begin(process);
+
+        node.AllowCleanExit();
+
+        Assert.That((node.IsSurprise(process, code), !node.Log.IsExcused(line)), Is.EqualTo((isFinding, isFinding)));
+    }
+
     private static async Task<Running.Clusters.FaultEffect> ApplyAsync(LoneNode node, Fault fault)
     {
         await using var kernel = new OwnKernel();
