@@ -28,7 +28,7 @@ internal sealed class ReplaySchedule(ValidationSummary soFar, double elapsed)
             where known.Method is Method.Run or Method.Check && !soFar.IsDecided(known)
             let begun = soFar.Replays.Of(known).Attempts + running.Count(each => each.Replays.Any(other => other.Test == known.Test))
             where begun < known.WantedPasses && (Plan.IsRetest || (begun == 0 ? MayBegin : MayRepeat))
-            orderby begun
+            orderby begun, known.Subject is null
             select known;
         return Together([.. waiting]);
     }
@@ -46,6 +46,7 @@ internal sealed class ReplaySchedule(ValidationSummary soFar, double elapsed)
         var byBuild =
             from test in current.Concat(earlier).DistinctBy(each => (each.Test, each.Id))
             where test.Method == method && !busy.Contains(test.Test) && !IsRegression(test.Id)
+            orderby test.Subject is null
             let build = soFar.Replays.NextBuild(test.Test, test.Id)
             where build is not null
             group test with { WantedPasses = Replays.FewRuns } by build == soFar.Replays.Baseline into same

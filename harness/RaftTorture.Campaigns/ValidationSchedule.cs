@@ -183,6 +183,10 @@ public sealed class ValidationSchedule : ICaseSchedule
 
     private static bool IsOneTest(CampaignCase each) => each.Method is Method.Run or Method.Operations || each.Known is not null;
 
+    /// <summary>Whether it is an operation test, or replays one.</summary>
+    private static bool IsOperation(CampaignCase each) =>
+        each is { Method: Method.Operations } or { Method: Method.Run, Known.Subject: not null };
+
     private ValidationSummary Summarize() => new(_plan, _shard, new CampaignResults(_results, [], []));
 
     private bool IsRetried(CaseResult line) => Finished.Any(other => other.Ran!.RetryOf == line.Case);
@@ -221,9 +225,15 @@ public sealed class ValidationSchedule : ICaseSchedule
         var search = running.Any(each => each.IsSearch) ? null : NextSearch(retries.Find(each => each.IsSearch));
         yield return ExtraSlots > 0 ? search : null;
         var slots = limit + Math.Min(ExtraSlots, 1);
-        var hasRoom = running.Count(each => each.Method != Method.Operations || ExtraSlots < 2) < slots;
+        var hasRoom = running.Count(each => !IsOperation(each) || ExtraSlots < 2) < slots;
         var mayRunInRealTime = RunsSideBySide || running.All(each => each.IsSweep);
-        yield return (hasRoom || ExtraSlots == 2) && mayRunInRealTime ? NextOperation(running, slots) : null;
+        if ((hasRoom || ExtraSlots == 2) && mayRunInRealTime && !running.Any(IsOperation))
+        {
+            yield return NextOperation(slots);
+            CampaignCase?[] again = ExtraSlots == 2 ? [replays.InRealTime(running), RealTimeComparison(running)] : [];
+            yield return again.FirstOrDefault(each => each is not null && IsOperation(each));
+        }
+
         if (!hasRoom || (Repeats.Any() && running.Count > 0 && !running.Any(each => each.IsSweep)))
             yield break;
 
@@ -277,10 +287,10 @@ public sealed class ValidationSchedule : ICaseSchedule
         };
     }
 
-    private CampaignCase? NextOperation(IReadOnlyCollection<CampaignCase> running, int slots)
+    private CampaignCase? NextOperation(int slots)
     {
         var delaysRules = slots == 1 && MayRun(Method.Rules) && CountOf(Method.Rules) == 0;
-        if (!MayRun(Method.Operations) || SpareSeconds <= 0 || delaysRules || running.Any(each => each.Method == Method.Operations))
+        if (!MayRun(Method.Operations) || SpareSeconds <= 0 || delaysRules)
             return null;
         var done = Finished.Select(line => line.Ran!.Operation).Concat(_plan.SkippedOperations?.Keys ?? []);
         return _shard.Operations.Except(done).FirstOrDefault() is { } name ? Create(Method.Operations) with { Operation = name } : null;
@@ -324,13 +334,16 @@ public sealed class ValidationSchedule : ICaseSchedule
         var (isRunning, needed) = (running.Any(each => each.Method == Method.Run), RunSeconds + RunOverheadSeconds);
         if (isRunDue)
             return CreateRun(running);
-        if (SecondsLeft >= needed && ReplaySchedule.Comparison(Method.Run, running) is { } comparison)
+        if (RealTimeComparison(running) is { } comparison)
             return comparison;
         var fits = LacksRun
             ? !isRunning && SpareSeconds + needed >= RunOverheadSeconds + Math.Min(RunSeconds, OverheadSeconds)
             : SpareSeconds >= 2 * needed && (!(isRunning || IsSearchWaiting) || RunsCoverMore());
         return fits && MayRun(Method.Run) ? CreateRun(running) : null;
     }
+
+    private CampaignCase? RealTimeComparison(IReadOnlyCollection<CampaignCase> running) =>
+        SecondsLeft >= RunSeconds ? ReplaySchedule.Comparison(Method.Run, running) : null;
 
     private CampaignCase CreateRun(IReadOnlyCollection<CampaignCase> running)
     {

@@ -32,6 +32,20 @@ public class ValidationOperationTests : ValidationFixture
         Assert.That(schedule.TakeNext([running[0], running[2]], limit: 1)?.Operation, Is.EqualTo("single-node"));
     }
 
+    [Test]
+    public void A_failed_operation_is_compared_with_the_baseline_in_the_slot_of_the_operations()
+    {
+        Campaign = Campaign with { Baseline = new("1.3", "older") };
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [PassedCheck], () => TimeSpan.Zero) { ExtraSlots = 2 };
+        var (search, next) = (schedule.TakeNext([], limit: 1)!, schedule.TakeNext([PassedCheck.Ran! with { Method = Method.Fuzz }], 1)!);
+        var rules = schedule.TakeNext([search, next], limit: 1)!;
+
+        for (; next.Operation is not null; next = schedule.TakeNext([search, rules], limit: 1)!)
+            schedule.Add(next, next.Operation == "single-node" ? Found(next, Seen("single-node-wrong-data")) : ScriptedPlayer.Valid(next));
+
+        Assert.That((next.IsOnBaseline, next.Known?.Id), Is.EqualTo((true, "single-node-wrong-data")));
+    }
+
     [TestCase(30, null, Validity.Valid)]
     [TestCase(10, null, Validity.Unknown)]
     [TestCase(10, "operations", Validity.Valid)]

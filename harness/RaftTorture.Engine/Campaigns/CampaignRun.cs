@@ -115,9 +115,9 @@ public sealed class CampaignRun(
         void Record(CampaignCase each, CaseResult? result)
         {
             _running = _running.Remove(each);
-            if (result is { Validity: not Validity.Valid } && (result.Trouble ?? FullDisk.Find(directory.Path)) is { } full)
+            if (result is { Validity: not Validity.Valid } && (result.Trouble ?? FullDisk.Find(directory.Path)) is not null)
             {
-                Stop(full);
+                StopForFullDisk();
                 result = result.Validity == Validity.Invalid || each.Method is not null
                     ? result with { IsInterrupted = each.Method is not null, IsHarnessFailure = false }
                     : null;
@@ -139,13 +139,13 @@ public sealed class CampaignRun(
             catch (IOException failure) when (FullDisk.IsCause(failure))
             {
                 isWritable = false;
-                Stop(FullDisk.Describe(directory.Path));
+                StopForFullDisk();
             }
         }
 
-        void Stop(string trouble)
+        void StopForFullDisk()
         {
-            directory.Trouble ??= trouble;
+            directory.Trouble = FullDisk.Describe(directory.Path);
             stop.Cancel();
         }
 
