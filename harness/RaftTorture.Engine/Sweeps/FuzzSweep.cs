@@ -211,8 +211,6 @@ internal sealed class FuzzSweep : Sweep
             yield break;
         if (abilities.WhyNoRestart is { } why)
             yield return $"restarts, because {WorldCatalog.WithoutAdviceToOmit(why)}";
-        else if (abilities.WhyNoPowerCut is not null)
-            yield return "a missing fsync, because power cuts need root, and unsynced data survive the kill -9 that replaced them";
         if (!abilities.OwnsClocks)
             yield return "faults at disk calls, because this machine cannot trace the nodes";
         if (Episodes.WhyNoBystander is { } size)

@@ -25,6 +25,12 @@ internal sealed class PowerCutCheck(Conductor c) : IClusterCheck
             SetupFailedException.RequirePrerequisite(false, prerequisite);
     }
 
+    /// <summary>Says why a replay with these outcomes had no power cut that hit the data; null if nothing says so.</summary>
+    public static string? WhyMissed(IEnumerable<TrialOutcome> outcomes) => outcomes.OfType<TrialOutcome.Skipped>()
+        .Where(skipped => skipped.AbandonedCheck == PowerCutVerdict.Name)
+        .Select(skipped => $"it needs a power cut, but {skipped.Why}")
+        .FirstOrDefault();
+
     public void Observe(ClusterEvent clusterEvent)
     {
         if (clusterEvent is ClusterEvent.StateVerified && c.Processes.HasHitData)

@@ -14,7 +14,7 @@ internal sealed class EpisodeReplay
     private readonly int _wanted;
     private ImmutableArray<Episode> _episodes;
     private int _passed, _missed, _running;
-    private string? _whyNot, _whyKilled;
+    private string? _whyNot, _whyNoPowerCut;
 
     /// <summary>
     /// The first test at other steps in which every fault fired. It replaces the original if the faults never fire at their recorded steps.
@@ -59,9 +59,7 @@ internal sealed class EpisodeReplay
     }
 
     /// <param name="outcomes">The outcomes of the episodes that ended without a failure.</param>
-    /// <param name="abilities">Null if the cluster did not start.</param>
-    public void End(
-        StepTest? moved, IReadOnlyList<EpisodeOutcome> outcomes, IReadOnlyList<FailureShrinker> failures, LockstepAbilities? abilities)
+    public void End(StepTest? moved, IReadOnlyList<EpisodeOutcome> outcomes, IReadOnlyList<FailureShrinker> failures)
     {
         var isMoved = moved is not null;
         if (moved is null)
@@ -72,7 +70,7 @@ internal sealed class EpisodeReplay
         // A survey lacks a fault of the reproducer, so its failure is another bug, whatever the symptom.
         if (moved is not { IsSurvey: true })
             _failures.AddRange(failures.Select(finding => (finding, isMoved)));
-        _whyKilled = abilities is { WhyNoPowerCut: not null } ? Reproducer.WhyKillIsNotEnough(abilities) : _whyKilled;
+        _whyNoPowerCut ??= PowerCutCheck.WhyMissed(outcomes.SelectMany(outcome => outcome.CheckOutcomes));
         if (failures.Count > 0)
             return;
         var hasPassed = outcomes.Count == _episodes.Length && outcomes.All(outcome => outcome.WhyNot is null);
@@ -95,7 +93,7 @@ internal sealed class EpisodeReplay
             .Select(each => each.Finding)
             .Select(finding => new TrialOutcome.Failed(triage.DoubtAbout(finding) ?? triage.IdOf(finding), finding.First.Observed.Harm));
         var whyIncomplete = _passed > 0 && !HasFailed ? _steps.WhyIncomplete : null;
-        var whyNot = (Known[0].NeedsPowerCut ? _whyKilled : null) ?? whyIncomplete;
+        var whyNot = (Known[0].NeedsPowerCut ? _whyNoPowerCut : null) ?? whyIncomplete;
         return TestResult.OfReplays(Known[0], whyNot is null ? _passed : 0, failures.DistinctBy(each => each.Id), whyNot ?? _whyNot);
     }
 

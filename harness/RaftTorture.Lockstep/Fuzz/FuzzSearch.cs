@@ -306,7 +306,7 @@ internal sealed class FuzzSearch(
             ];
             RecordChecks(isOnBaseline ? null : trial, begun);
             batch.LastHadFault = trial is { LastHadFault: true };
-            record(new(name, end, outcomes, failures, trial?.Conductor.Abilities));
+            record(new(name, end, outcomes, failures));
             if (failures is [_, ..] && !isOnBaseline)
             {
                 _stalls.UnionWith(Symptoms.Find(end.Verdict) is { Harm: Harm.Stall } symptom ? [symptom.Id] : []);
@@ -360,7 +360,7 @@ internal sealed class FuzzSearch(
         var explained =
             replay.Known.Where(known => (known.IsSaved || known.Trigger is { IsTested: true }) && moved is not { IsSurvey: true });
         var findings = Record(ended.Failures, failure => explained.FirstOrDefault(known => EpisodeReplay.IsSame(known, failure))?.Trigger);
-        replay.End(moved, ended.Outcomes, findings, ended.Abilities);
+        replay.End(moved, ended.Outcomes, findings);
         if (moved is not null || ended.Outcomes is not [.., var last] || !(last.IsInconclusive || last.WhyNot is null))
             return;
         TrialOutcome outcome = last.IsInconclusive
@@ -441,9 +441,7 @@ internal sealed class FuzzSearch(
     private string SubjectOf(Episode episode) =>
         episodes.Tallies.Any(tally => tally.Activity == episode.Activity) ? episode.Activity.Id : Ledger.WholeMethod;
 
-    /// <param name="Abilities">Null if its cluster was never created.</param>
-    private sealed record EndedTrial(
-        string Name, TrialEnd End, List<EpisodeOutcome> Outcomes, EpisodeFailure[] Failures, LockstepAbilities? Abilities)
+    private sealed record EndedTrial(string Name, TrialEnd End, List<EpisodeOutcome> Outcomes, EpisodeFailure[] Failures)
     {
         public bool IsCutShort => End.WhyStopped is not null;
     }

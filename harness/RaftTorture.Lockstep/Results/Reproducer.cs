@@ -135,9 +135,6 @@ public sealed record Reproducer(string Id, long Seed)
     }
 
     internal ImmutableArray<Episode> ParseEpisodes() => [.. Episodes.Select(Episode.Parse)];
-
-    internal static string WhyKillIsNotEnough(LockstepAbilities abilities) =>
-        $"it needs a power cut, but {WorldCatalog.WithoutAdviceToOmit(abilities.WhyNoPowerCut ?? "nodes do not start after one")}";
 }
 
 /// <summary>How many runs of a test have failed, out of how many.</summary>

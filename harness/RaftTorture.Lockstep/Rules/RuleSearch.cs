@@ -31,7 +31,7 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     private readonly HashSet<Rule> _cutShort = [];
 
     /// <summary>For each rule, why a trial used kills instead of power cuts.</summary>
-    private readonly Dictionary<Rule, string> _whyKilled = [];
+    private readonly Dictionary<Rule, string> _whyNoPowerCut = [];
 
     /// <summary>The tests that were repeated on a new cluster after their reused cluster had failed.</summary>
     private readonly HashSet<RuleTest> _repeated = [];
@@ -74,9 +74,9 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         // Outside a comparison, the tests after the first failure look for its cause, so they are no fair sample.
         var failures = Recorded.Where(each => IsReplayOf(known, each)).Select(OutcomeOf);
         failures = isComparison ? failures : failures.DistinctBy(failure => failure.Id);
-        var whyKilled = same.Any(each => each.NeedsPowerCut) ? _whyKilled.GetValueOrDefault(tally.Rule) : null;
+        var whyNoPowerCut = same.Any(each => each.NeedsPowerCut) ? _whyNoPowerCut.GetValueOrDefault(tally.Rule) : null;
         var whyNotSetUp = tally.OutcomeOf(known.Trial) is { State: < RuleState.Held } outcome ? outcome.Why : null;
-        return TestResult.OfReplays(known, whyKilled is null ? tally.PassesOf(known.Trial) : 0, failures, whyKilled ?? whyNotSetUp);
+        return TestResult.OfReplays(known, whyNoPowerCut is null ? tally.PassesOf(known.Trial) : 0, failures, whyNoPowerCut ?? whyNotSetUp);
     });
 
     /// <summary>Whether a failure is from the case of a rule that a known finding has, in any of its variants.</summary>
@@ -331,8 +331,8 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
             : outcome.State == RuleState.Held ? [new TrialOutcome.Passed()]
             : [outcome.IsInconclusive ? new TrialOutcome.Inconclusive(outcome.Why) : new TrialOutcome.NotTriggered(outcome.Why)];
         Record(test, others.Concat(trial?.CheckOutcomes ?? []));
-        if (trial?.Conductor is { Processes.CutsPower: false } killing)
-            _whyKilled[rule] = Reproducer.WhyKillIsNotEnough(killing.Abilities);
+        if (PowerCutCheck.WhyMissed(trial?.CheckOutcomes ?? []) is { } why)
+            _whyNoPowerCut[rule] = why;
         if (!(isCutShort && tally.HasOutcomeOf(choice)) && tally.Add(choice, outcome, crashes) && !outcome.HasCrashed)
             _explaining[rule] = name;
         else if (tally.Outcome?.State is RuleState.Held or RuleState.Untestable)
