@@ -47,6 +47,27 @@ internal sealed class BaselineComparisonTests
     }
 
     [Test]
+    public void The_files_of_an_open_bug_are_kept_until_its_duplicate_is_compared()
+    {
+        var (triage, trigger) = (new Triage([]) { HasBaseline = true }, new TriggerEvidence(TriggerClass.Restart, IsTested: true));
+        BaselineComparison[] comparisons = [new(Failure), new(Failure)];
+        triage.Add(Failure, trigger, comparisons[0]);
+        triage.Add(Failure with { Trial = "search-2" }, trigger, comparisons[1]);
+
+        FailOnBaseline(comparisons[0]);
+        Assert.That(triage.Kept.Select(each => each.Failure.Trial), Is.EqualTo(["search-1", "search-2"]));
+        FailOnBaseline(comparisons[1]);
+        Assert.That(triage.Kept.Select(each => each.Failure.Trial), Is.EqualTo(["search-1"]));
+
+        static void FailOnBaseline(BaselineComparison comparison)
+        {
+            comparison.PlanNext(Nothing, hasRegression: false);
+            comparison.Begin();
+            comparison.PlanNext(Nothing.With(comparison.End([Failure], last: null)), hasRegression: false);
+        }
+    }
+
+    [Test]
     public void A_failure_without_any_replay_is_undecided() =>
         Assert.That(Nothing.Compare("any", Failure.Symptom).Status, Is.EqualTo(BaselineStatus.Undecided));
 

@@ -30,8 +30,8 @@ internal sealed class Triage
     /// </summary>
     public IReadOnlyList<FailureShrinker> Findings => [.. BestOf(_all.Where(finding => HasBaseline || DoubtAbout(finding) is null))];
 
-    /// <summary>The failures whose trial directories may still be needed.</summary>
-    public IEnumerable<FailureShrinker> Kept => BestOf(_all.Where(finding => finding.IsDone)).Concat(Unfinished);
+    /// <summary>The failures whose trial directories may still be needed. One that may yet change its rank displaces no other.</summary>
+    public IEnumerable<FailureShrinker> Kept => BestOf(_all.Where(HasFinalRank)).Concat(_all.Where(finding => !HasFinalRank(finding)));
 
     /// <summary>Whether a new failure would need replays to tell it apart from the known findings.</summary>
     public bool HasTriggers => _knownTriggers.Count > 0 || _all.Exists(finding => !finding.IsNamedCrash);
@@ -129,6 +129,8 @@ internal sealed class Triage
     /// <summary>A regression is never a duplicate of a bug that the baseline has, nor the other way round.</summary>
     private static bool MayBeSame(FailureShrinker one, FailureShrinker other) =>
         (one.Symptom, one.IsRegression) == (other.Symptom, other.IsRegression);
+
+    private static bool HasFinalRank(FailureShrinker finding) => finding is { IsDone: true, Comparison: null or { IsDone: true } };
 
     private IEnumerable<FailureShrinker> BestOf(IEnumerable<FailureShrinker> findings) =>
         findings.GroupBy(IdOf).Select(same => same.MinBy(each =>
