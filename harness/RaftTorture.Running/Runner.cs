@@ -190,7 +190,7 @@ internal sealed class Runner : IDisposable
             return null;
         var files = await _cluster.FindWrittenFilesAsync(TimeSpan.FromMicroseconds((_clock.NowNs - readyNs) / 1000), _giveUp.Token);
         var why = _cluster.WhyUnsupported(FaultKind.Power) ?? PowerCutVerdict.WhyMissed(files);
-        return why is null ? null : PowerCutVerdict.NotTested(why);
+        return why is null ? null : PowerCutVerdict.NotTested(WorldCatalog.WithoutAdviceToOmit(why));
     }
 
     /// <summary>What makes the run invalid already, apart from its history; null if nothing does. Called from another thread.</summary>

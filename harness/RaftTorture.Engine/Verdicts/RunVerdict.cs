@@ -70,7 +70,7 @@ internal static class RunVerdict
         ];
         var own = (custom ?? []).Select(checker => CheckCustom(checker, history, limits));
         var all = OperationVerdict.Excuse(plan, [.. parts.OfType<Verdict>(), .. own], evidence.Receipts, checks ?? new());
-        var verdict = Compose(schedule.Kinds.Contains(FaultKind.Point) ? [.. ProcessesVerdict.ExcuseInterruptedCalls(all)] : all);
+        var verdict = Compose(schedule.Kinds.Contains(FaultKind.Point) ? [.. InterruptedCalls.Excuse(all)] : all);
         var script = evidence.Witnessed.FirstOrDefault(part => part.Checker == OperationVerdict.Name);
         if (OperationVerdict.SkipsFinalChecks(script))
             return verdict;

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Faults;
 
@@ -27,8 +26,7 @@ internal static partial class PowerCutVerdict
     }
 
     /// <param name="why">Why there was no power cut, or why it missed the data.</param>
-    public static Verdict NotTested(string why) =>
-        new(Name, Validity.Unknown, $"it was not tested {Question}, because {WorldCatalog.WithoutAdviceToOmit(why)}");
+    public static Verdict NotTested(string why) => new(Name, Validity.Unknown, $"it was not tested {Question}, because {why}");
 
     /// <summary>Matches the names of debug logs. A Raft log may have such a name too, so it counts only beside other data.</summary>
     [GeneratedRegex(@"\.(out|err|pid|lock)$|^(?!.*(raft|wal|journal|entries)|\d+\.).*\.(log|txt)$", RegexOptions.ExplicitCapture)]

@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Scenarios.Faults;
 
 /// <summary>Checks whether every node ran until a fault stopped it. A crash is a finding, even if no client noticed it.</summary>
-public static partial class ProcessesVerdict
+public static class ProcessesVerdict
 {
     public const string Name = "processes";
 
@@ -40,23 +38,6 @@ public static partial class ProcessesVerdict
     /// </summary>
     public static (string Node, long AtNs)? FirstCrash(Verdict run) =>
         run.Parts.FirstOrDefault(part => part.Checker == Name)?.NodeFailure is { } first ? (first.Node, first.TimeNs) : null;
-
-    /// <summary>Makes crashes unknown that crash points may have caused: a call that waits for the harness can fail with EINTR.</summary>
-    /// <remarks>The node is then missing, so a stall proves nothing either.</remarks>
-    internal static IEnumerable<Verdict> ExcuseInterruptedCalls(IReadOnlyList<Verdict> parts)
-    {
-        const string why = "a node failed with EINTR, which crash points can cause: install its signal handlers with SA_RESTART";
-        var crashes = parts.SelectMany(part => part.NodeFailures ?? []).ToList();
-        if (crashes is [] || !crashes.TrueForAll(crash => crash.Error is { } error && InterruptedCall().IsMatch(error)))
-            return parts;
-        return parts.Select(part => IsEffect(part) ? new(part.Checker, Validity.Unknown, why) : part);
-
-        static bool IsEffect(Verdict part) => part is { NodeFailures: not null }
-            or { Checker: LivenessVerdict.Name or LivenessVerdict.ProgressName, Validity: Validity.Invalid };
-    }
-
-    [GeneratedRegex(@"[Ii]nterrupted system call|\bEINTR\b")]
-    private static partial Regex InterruptedCall();
 
     private static NodeFailure ToFailure(NodeExit exit, long startNs)
     {

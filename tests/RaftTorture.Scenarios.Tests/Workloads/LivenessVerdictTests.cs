@@ -30,7 +30,7 @@ public sealed class LivenessVerdictTests
         var crash = ProcessesVerdict.Of([new NodeExit("n1", 1, "n1 exited") { Crash = new($"fsync: {error}") }]);
         Verdict[] parts = [crash, new(LivenessVerdict.Name, Validity.Invalid, ""), new("linearizable", Validity.Invalid, "")];
 
-        var validities = ProcessesVerdict.ExcuseInterruptedCalls(parts).Select(part => part.Validity);
+        var validities = InterruptedCalls.Excuse(parts).Select(part => part.Validity);
 
         Assert.That(validities, Is.EqualTo([expected, expected, Validity.Invalid]));
     }
