@@ -143,6 +143,18 @@ internal sealed class ReplayTests
         Assert.That((counts.Failures, counts.Passes, trials), Is.EqualTo((failures, passes, 4)));
     }
 
+    [TestCase("second-vote", 4)]
+    [TestCase("stale-read", 0)]
+    public void A_comparison_recognizes_a_failure_that_was_not_blamed_on_its_rule(string id, int failures)
+    {
+        var known = OfRule(Rule.Find("durable-vote")!, trial: 0, passes: 4) with { Id = id };
+        var search = new RuleSearch(Three, [known.Rule!], [known], isComparison: true);
+
+        MemoryCluster.Sweep(search, _ => Plain.With("E01"), Plain.Measure());
+
+        Assert.That(Counts(search, known)[0].Failures, Is.EqualTo(failures));
+    }
+
     [TestCaseSource(nameof(RuleNames))]
     public void A_finding_in_any_variant_of_a_rule_can_be_shown_to_be_fixed(string name)
     {

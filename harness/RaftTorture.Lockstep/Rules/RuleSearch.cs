@@ -72,8 +72,10 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         var (known, tally) = (same.First(), TallyOf(same.First().Rule!));
 
         // Outside a comparison, the tests after the first failure look for its cause, so they are no fair sample.
-        var failures = Recorded.Where(each => IsReplayOf(known, each)).Select(OutcomeOf);
-        failures = isComparison ? failures : failures.DistinctBy(failure => failure.Id);
+        var recorded = Recorded.Where(each => IsReplayOf(known, each));
+        var failures = isComparison
+            ? recorded.SelectMany(each => ComparedOutcomesOf(each, same))
+            : recorded.Select(OutcomeOf).DistinctBy(failure => failure.Id);
         var whyNoPowerCut = same.Any(each => each.NeedsPowerCut) ? _whyNoPowerCut.GetValueOrDefault(tally.Rule) : null;
         var whyNotSetUp = tally.OutcomeOf(known.Trial) is { State: < RuleState.Held } outcome ? outcome.Why : null;
         return TestResult.OfReplays(known, whyNoPowerCut is null ? tally.PassesOf(known.Trial) : 0, failures, whyNoPowerCut ?? whyNotSetUp);
@@ -392,6 +394,17 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     {
         DecidesSubject = Blame(each).IsBroken || (each.IsBroken && TallyOf(each.Rule) is { IsSuspected: true, HasFinding: true }),
     };
+
+    /// <summary>
+    /// A comparison does not look for the cause, so a failure counts under the id of its rule and under that of its symptom.
+    /// </summary>
+    private IEnumerable<TrialOutcome.Failed> ComparedOutcomesOf(RuleFailure each, IEnumerable<Reproducer> compared)
+    {
+        var blamed = OutcomeOf(each);
+        return new[] { blamed, new(each.Failure.Id, each.Failure.Harm) }.DistinctBy(outcome => outcome.Id)
+            .Where(outcome => compared.Any(known => Replays.IsSameFailure(known.Id, outcome.Id)))
+            .DefaultIfEmpty(blamed);
+    }
 
     /// <summary>
     /// Blames the rule for a failure once a baseline has passed. The failure has the rule's id from the start, unless a baseline fails,
