@@ -41,7 +41,8 @@ internal sealed class ReplaySchedule(ValidationSummary soFar, double elapsed)
         var current = soFar.Findings.Where(finding => finding.Expected is null).SelectMany(finding => finding.Occurrences)
             .Select(each => each.Seen.Reproducer).OfType<Reproducer>();
         var earlier = soFar.Replayed.Where(known => elapsed < Deadline && !soFar.HasFinding(known.Id))
-            .Where(known => soFar.Replays.HasFailed(known) && !soFar.Expected.Findings.ContainsKey(known.Id));
+            .Where(known => soFar.Replays.HasFailed(known) && !soFar.Expected.Findings.ContainsKey(known.Id))
+            .Union(soFar.Outstanding);
         var busy = running.SelectMany(each => each.Replays).Select(each => each.Test).ToHashSet();
         var byBuild =
             from test in current.Concat(earlier).DistinctBy(each => (each.Test, each.Id))

@@ -88,6 +88,10 @@ public sealed record ValidationSummary : CampaignSummary
     /// <summary>The known findings that this shard replays.</summary>
     internal IReadOnlyList<Reproducer> Replayed => field ??= [.. Shard.ShareOf(Known)];
 
+    /// <summary>The known findings of this very build that were not hit again. Without a change, nothing can have fixed them.</summary>
+    internal IEnumerable<Reproducer> Outstanding =>
+        Replayed.Where(known => !IsRetest && SeenAs(known) is null && _expected.Why(known.Id) is null && Replays.IsOutstanding(known));
+
     /// <summary>Whether a finding makes the verdict invalid.</summary>
     internal bool HasBlamed => Findings.Any(finding => finding.IsBlamed);
 
@@ -109,6 +113,8 @@ public sealed record ValidationSummary : CampaignSummary
             : Obligations.Unmet(),
         .. Findings.Where(each => !each.IsAccepted && !each.IsBlamed)
             .Select(each => $"{each.Id} may be a regression: {each.Baseline!.Basis}"),
+        .. Outstanding.Select(known => $"{known.Id} did not occur again, but an earlier validation saw it on this very build. "
+            + "Fix it, or list it under 'expected'"),
     ];
 
     internal override IReadOnlyList<TestResult> ResultsFor(IEnumerable<Reproducer> known) => Replays.Current;
@@ -136,7 +142,7 @@ public sealed record ValidationSummary : CampaignSummary
     {
         var (expected, blamed) = (Entries.Count(entry => entry[0].Expected is not null), Entries.Count(entry => entry[0].IsBlamed));
         var openBugs = Entries.Count(entry => entry[0].IsAccepted) - expected;
-        var undecided = Entries.Count(entry => !entry[0].IsAccepted) - blamed;
+        var undecided = Entries.Count(entry => !entry[0].IsAccepted) - blamed + Outstanding.Count();
         var inconclusive = Coverage.InconclusiveTests.Count(each => each.IsOpen);
         var noun = Plan.Baseline is null ? "finding" : "regression";
 

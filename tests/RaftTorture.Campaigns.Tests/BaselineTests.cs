@@ -79,6 +79,23 @@ public class BaselineTests : ValidationFixture
         Assert.That(statuses, Is.EqualTo([BaselineStatus.Undecided, BaselineStatus.Regression]));
     }
 
+    [TestCase("F", "new", Validity.Valid)]
+    [TestCase("u", "new", Validity.Unknown)]
+    [TestCase("u", "newer", Validity.Valid)]
+    [TestCase(null, "new", Validity.Unknown)]
+    [TestCase(null, "newer", Validity.Valid)]
+    public async Task A_night_that_misses_a_failure_of_the_same_build_is_valid_only_if_the_baseline_has_it(
+        string? baseline, string build, Validity validity)
+    {
+        Campaign = baseline is null ? Campaign with { Baseline = null } : Campaign;
+        Record(await PlayAsync(Script(each => each is { Method: Method.Run, Seed: 1 }, baseline ?? "u", "F")));
+        Campaign = Continue(Campaign, build);
+
+        var outcome = await PlayAsync(Script(each => each is { Method: Method.Run, Seed: 1, Known: not null }, "u", "p"), "second");
+
+        Assert.That((outcome.Findings.Count, outcome.Validity), Is.EqualTo((0, validity)));
+    }
+
     [Test]
     public async Task One_case_replays_all_failed_rules_on_the_baseline_and_only_those_that_pass_there_run_again()
     {

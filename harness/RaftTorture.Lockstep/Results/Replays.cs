@@ -48,6 +48,17 @@ public sealed class Replays(IReadOnlyList<TestResult> earlier, IReadOnlyList<Tes
     public bool HasFailed(Reproducer known) =>
         (build is not null && known.FailedOn == build) || _failures.Contains((build, known.Id)) || HasFailed(known.Test, known.Id, build);
 
+    /// <summary>
+    /// Whether an earlier validation saw a finding on the tested build, and the replays have neither excused it nor failed to repeat it.
+    /// </summary>
+    public bool IsOutstanding(Reproducer known)
+    {
+        var failed = earlier.Where(result => build is not null && result.Build == build && result.Failure?.Id == known.Id);
+        return baseline is null ? failed.Any() : !IsSettled(known.Test) && failed.Any(result => !IsSettled(result.Test));
+
+        bool IsSettled(string? test) => Compare(test, known.Id).Status is BaselineStatus.Open or BaselineStatus.NotReproduced;
+    }
+
     /// <summary>How many replays on the tested build have passed so far and count towards a fix.</summary>
     public int PassesTowardsFix(Reproducer known) =>
         HasFailed(known) || Of(known).OtherFailures is not [] ? 0 : Total(known.Test, known.Id, build).Passes;
