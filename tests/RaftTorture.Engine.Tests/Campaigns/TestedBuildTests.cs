@@ -44,7 +44,8 @@ public sealed class TestedBuildTests
         Run("commit --allow-empty");
 
         var second = SourceCommit.Of(_folder.FullName)!;
-        Assert.That((first.IsBefore(second.Hash), second.IsBefore(first.Hash), first.IsBefore(first.Hash)), Is.EqualTo((true, false, false)));
+        Assert.That(
+            (first.IsBefore(second.Hash), second.IsBefore(first.Hash), first.IsBefore(first.Hash)), Is.EqualTo((true, false, false)));
     }
 
     [Test, NonParallelizable]
