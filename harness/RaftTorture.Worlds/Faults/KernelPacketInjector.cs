@@ -40,13 +40,17 @@ internal sealed class KernelPacketInjector(KernelNetwork network) : IInjector
         if (measurable.IsEmpty)
             return new FaultEffect(false, $"a partition cuts all {packet.Links.Length} links: the fault could not be confirmed, so nothing was done");
         var before = await network.SeekAsync(measurable, cancellation);
+        var appliedAt = Stopwatch.GetTimestamp();
         var shaped = await network.ShapeAsync(packet, cancellation);
         var observation = await MeasureAsync(network.WithLatency(packet), measurable, cancellation);
         var counts = await network.CountPacketsAsync(cancellation);
         return new FaultEffect(
             observation.IsSeen,
             $"applied in {shaped.TookMs:0.0} ms; {Places(measurable, packet)}, one way {before.Total.MedianMs:0.0} > {observation.Sparse.MedianMs:0.0} ms: {observation}; "
-            + $"{counts.Seen} packets shaped, {counts.Lost} of them lost, probes among them");
+            + $"{counts.Seen} packets shaped, {counts.Lost} of them lost, probes among them")
+        {
+            AppliedAt = appliedAt,
+        };
     }
 
     private async Task<FaultEffect> HealAsync(CancellationToken cancellation)

@@ -46,7 +46,8 @@ internal sealed class KernelPartitionInjector(KernelNetwork network) : IInjector
         var unanswered = await ConnectAsync(partition, [], ProbeLimits.SilentMs(network.Conditions), cancellation);
         var observation = new PartitionObservation(partition, before, answered, await silence, unanswered, await others);
         var held = (await network.ReadAsync(cancellation)).DroppedPackets - dropped;
-        return new FaultEffect(observation.IsSeen, $"applied in {state.TookMs:0.0} ms; {observation}; {held} packets dropped, probes among them") { TookMs = tookMs };
+        var evidence = $"applied in {state.TookMs:0.0} ms; {observation}; {held} packets dropped, probes among them";
+        return new FaultEffect(observation.IsSeen, evidence) { TookMs = tookMs, AppliedAt = cutting };
     }
 
     private async Task<FaultEffect> HealAsync(CancellationToken cancellation)

@@ -40,6 +40,7 @@ internal sealed class PartitionInjector(LocalNetwork network, BrokenGreetings? g
         var before = await standing.SendAsync(1, DeliveryMs, cancellation);
 
         var heldBefore = HeldBytes(partition);
+        var appliedAt = Stopwatch.GetTimestamp();
         network.Apply(partition);
         using var fresh = await LinkProbes.OpenAsync(network, partition.Cut, cancellation);
         var halves = await Task.WhenAll(
@@ -51,7 +52,10 @@ internal sealed class PartitionInjector(LocalNetwork network, BrokenGreetings? g
         return new FaultEffect(
             after.Length > 0 && before.All(Delivers) && after.All(seen => IsStoppedBy(partition.Mode, seen)),
             $"probes on {partition.Cut.Length} cut links: {ProbeResult.Describe(after)}; before the cut: {ProbeResult.Describe(before)}; "
-            + $"{HeldBytes(partition) - heldBefore} bytes of the nodes held back{broken}");
+            + $"{HeldBytes(partition) - heldBefore} bytes of the nodes held back{broken}")
+        {
+            AppliedAt = appliedAt,
+        };
     }
 
     /// <summary>Heals the partition. Confirmed if every link soon delivers a new probe, no later than the current packet fault explains.</summary>
