@@ -41,8 +41,14 @@ public sealed class ValidationSchedule : ICaseSchedule
     /// <summary>The share of the budget after which the rules pause for the first real-time test.</summary>
     private const double FirstRunShare = 0.45;
 
-    /// <summary>The share of the budget by which it may be exceeded. The search uses it to repeat its last episodes.</summary>
-    private const double Overtime = 0.03;
+    /// <summary>
+    /// The share of the budget by which tests may exceed it. The search uses it to repeat its last episodes. Stopping them and writing
+    /// the report may take another percent.
+    /// </summary>
+    private const double Overtime = 0.02;
+
+    /// <summary>How much longer than a sweep a real-time test needs to stop, because it first heals its faults.</summary>
+    private const int HealSeconds = 10;
 
     private readonly CampaignPlan _plan;
     private readonly Shard _shard;
@@ -132,7 +138,7 @@ public sealed class ValidationSchedule : ICaseSchedule
         };
     }
 
-    public bool MustEnd(CampaignCase each) => SecondsLeft < -OvertimeSeconds
+    public bool MustEnd(CampaignCase each) => SecondsLeft < -(each.IsSweep ? OvertimeSeconds : Math.Max(0, OvertimeSeconds - HealSeconds))
         || (SoFar.HasStopped && (each.Known is null || each.IsComparison))
         || (each is { Method: Method.Rules, Known: null } && _reservedSeconds > 0 && SecondsLeft < _reservedSeconds);
 

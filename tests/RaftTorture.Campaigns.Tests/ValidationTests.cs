@@ -181,7 +181,7 @@ public class ValidationTests : ValidationFixture
         var search = schedule.TakeNext([], limit: 3)!;
         var rules = schedule.TakeNext([search], limit: 3)!;
 
-        Assert.That((rules.Method, search.Method, search.TimeLimitSeconds), Is.EqualTo((Method.Rules, Method.Fuzz, 618)));
+        Assert.That((rules.Method, search.Method, search.TimeLimitSeconds), Is.EqualTo((Method.Rules, Method.Fuzz, 612)));
         Assert.That(schedule.TakeNext([rules, search], limit: 3), Is.Null);
     }
 
@@ -286,7 +286,7 @@ public class ValidationTests : ValidationFixture
     }
 
     [TestCase(600, false)]
-    [TestCase(630, true)]
+    [TestCase(603, true)]
     public void A_case_is_stopped_soon_after_the_budget_is_used_up(int seconds, bool mustEnd)
     {
         var now = TimeSpan.Zero;
