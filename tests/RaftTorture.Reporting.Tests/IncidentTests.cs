@@ -38,6 +38,15 @@ public class IncidentTests
     }
 
     [Test]
+    public void The_timeline_says_who_led_when_a_fault_began()
+    {
+        var run = new ScriptedRun { Nodes = ["n1", "n2", "n3", "n4", "n5"] }.Leads("n1", 1, 1, 5.5).CutOff(["n1", "n3"], 5, 9)
+            .Leads("n2", 2, 6).Write("n2", "x", 1, 7).Read("n3", "x", null, 8);
+
+        Assert.That(run.Diagnosed().Incidents.Single().Story[0], Does.Contain("n1").And.Contain("term 1"));
+    }
+
+    [Test]
     public void The_timeline_has_an_earlier_heal_and_the_value_that_a_rejected_cas_saw()
     {
         var run = new ScriptedRun().Leads("n1", 1, 1).Write("n1", "x", 1, 2).Write("n1", "x", 2, 4.5).Fault(FaultKind.Kill, "n2", 5, 6)

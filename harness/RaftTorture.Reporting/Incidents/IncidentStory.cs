@@ -52,7 +52,7 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
                 : AroundLastWrite() ?? [$"The check '{checker}' does not say when the cluster went wrong."];
         }
 
-        return InOrder([.. Faults(), .. Elections(), .. Observations()]);
+        return InOrder([.. FaultsAndLeaders(), .. Observations()]);
     }
 
     private static IEnumerable<string> InOrder(IEnumerable<(long AtNs, string Text)> events) =>
@@ -67,7 +67,7 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
         if (write is not { Invoke: var sent, Completion.TimeNs: var endNs })
             return null;
         var then = new IncidentStory(run, cluster, [new(First.Part, sent.TimeNs, endNs, sent.Node)], decisiveNs: null);
-        return InOrder([.. then.Faults(), .. then.Elections(), (endNs, $"{sent.Node ?? "the cluster"} {Answered(write)}")])
+        return InOrder([.. then.FaultsAndLeaders(), (endNs, $"{sent.Node ?? "the cluster"} {Answered(write)}")])
             .Append("That was the last write of this key. The replicas may have diverged at any time since.");
     }
 
@@ -76,7 +76,17 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
     /// </summary>
     private long[] Moments() => [Math.Min(decisiveNs ?? First.SeenNs, First.SeenNs), First.SinceNs, First.SeenNs];
 
-    private IEnumerable<(long, string)> Faults()
+    /// <summary>The relevant faults, and who led when each began and at the relevant moments.</summary>
+    private IEnumerable<(long, string)> FaultsAndLeaders()
+    {
+        var faults = Faults().ToList();
+        var answering = cluster.PeriodOf(First.Node, First.Wrong?.Invoke.TimeNs ?? First.SeenNs, First.SeenNs);
+        var leaders = Moments().Concat(faults.Select(fault => fault.StartNs)).Select(cluster.LeaderAt).Append(answering)
+            .OfType<LeaderPeriod>().Where(period => period.StartNs <= First.SeenNs);
+        return [.. Describe(faults), .. leaders.Select(period => (period.StartNs, $"{period.Node} was seen to lead{period.InTerm}"))];
+    }
+
+    private IEnumerable<FaultPeriod> Faults()
     {
         var inForce = Moments().SelectMany(atNs => run.Faults.Where(fault => fault.StartNs <= atNs && fault.EndNs >= atNs).Reverse());
         var recent = run.Faults.Where(fault => fault.StartNs <= Moments()[0] && fault.EndNs + RecentNs >= Moments()[0]).Reverse();
@@ -89,7 +99,7 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
         // A snapshot or a membership change has effects long after its command has ended, so the last one is always included.
         var command = run.Faults.Where(fault => fault.Kind is FaultKind.Snapshot or FaultKind.Membership or FaultKind.Transfer)
             .Where(fault => IsBefore(fault) && fault.EndNs + CommandNs >= Moments().Min()).TakeLast(1);
-        return Describe(between.Concat(inForce).Concat(recent).Concat(last).Where(IsBefore).Distinct().Take(MaxFaults).Union(command));
+        return between.Concat(inForce).Concat(recent).Concat(last).Where(IsBefore).Distinct().Take(MaxFaults).Union(command);
     }
 
     /// <summary>A script is short, so its timeline has every restart and snapshot. Its other faults only choose a leader.</summary>
@@ -106,7 +116,9 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
             var length = fault.Kind is FaultKind.Snapshot or FaultKind.Transfer
                 || fault.F is Fault.Shutdown.Name or Fault.Wipe.Name or Fault.ChangeAddress.Name ? ""
                 : $", for {Duration.Of(fault.HealNs - Since(fault))}";
-            yield return (Since(fault), $"{FaultWords.Of(fault, nodes)}{length}{Unsynced(fault)}");
+            var isSlow = fault.IsConfirmed && fault.InForceNs - Since(fault) > ClusterTimeline.SecondNs;
+            var confirmed = isSlow ? $" (confirmed at {Duration.Moment(fault.InForceNs)})" : "";
+            yield return (Since(fault), $"{FaultWords.Of(fault, nodes)}{confirmed}{length}{Unsynced(fault)}");
             if (fault.HealNs < First.SeenNs && FaultWords.Heal(fault, nodes) is { } heal)
                 yield return (fault.HealNs, heal);
         }
@@ -120,14 +132,6 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
         run.Record.Receipts.FirstOrDefault(receipt => receipt.StartNs == fault.StartNs)?.Losses is [_, ..] losses
             ? $". On disk, {string.Join("; ", losses.Take(MaxLosses))}"
             : "";
-
-    private IEnumerable<(long, string)> Elections()
-    {
-        var answering = cluster.PeriodOf(First.Node, First.Wrong?.Invoke.TimeNs ?? First.SeenNs, First.SeenNs);
-        return Moments().Select(cluster.LeaderAt).Append(answering).OfType<LeaderPeriod>().Distinct()
-            .Where(period => period.StartNs <= First.SeenNs)
-            .Select(period => (period.StartNs, $"{period.Node} was seen to lead{period.InTerm}"));
-    }
 
     private IEnumerable<(long, string)> Observations()
     {
