@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Checkers.Logs;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Checking.Streaming;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Execution;
 using RaftTorture.Running.Files;
@@ -22,7 +23,8 @@ internal sealed class Runner : IDisposable
 {
     private const long StatusIntervalNs = 2_000_000_000;
 
-    private static readonly TimeSpan ReadAgainLimit = TimeSpan.FromSeconds(2);
+    /// <summary>The time limit of a check during the run, which must not take the cores from the cluster for long.</summary>
+    private static readonly TimeSpan CheckLimit = TimeSpan.FromSeconds(0.5);
 
     /// <summary>How long an interrupted run waits for the nodes that it restarts.</summary>
     private static readonly TimeSpan RestartGrace = TimeSpan.FromSeconds(8);
@@ -31,6 +33,7 @@ internal sealed class Runner : IDisposable
     private readonly Plan _plan;
     private readonly ICluster _cluster;
     private readonly HistoryRecorder _recorder;
+    private readonly HistorySoFar _history;
     private readonly RunJournal _journal;
     private readonly RunClock _clock;
     private readonly ViolationWatch? _watch;
@@ -62,13 +65,15 @@ internal sealed class Runner : IDisposable
 
     /// <param name="watch">Ends the load at the first violation; null if the history is checked only at the end.</param>
     private Runner(
-        Plan plan, ICluster cluster, HistoryRecorder recorder, RunJournal journal, ViolationWatch? watch, Lazy<ScheduleRun> schedule)
+        Plan plan, ICluster cluster, HistoryRecorder recorder, HistorySoFar history, RunJournal journal, ViolationWatch? watch,
+        Lazy<ScheduleRun> schedule)
     {
         var clock = journal.Clock;
         _watch = watch;
         _plan = plan;
         _cluster = cluster;
         _recorder = recorder;
+        _history = history;
         _journal = journal;
         _clock = clock;
         _schedule = schedule;
@@ -96,13 +101,17 @@ internal sealed class Runner : IDisposable
     public static async Task<RunEvidence> RunAsync(
         Plan plan, ICluster cluster, Workload workload, IGeneratedSchedule schedule, RunJournal journal, CancellationToken interrupt)
     {
-        await using var watch = OperationTest.Find(plan.Operation) is { DisplacesNode: true } ? null : ViolationWatch.Of(plan, workload);
+        var allowsStaleReads = journal.Directory.ReadChecks() is { AllowsStaleReads: true };
+        var stops = plan.StopAtViolation && OperationTest.Find(plan.Operation) is not { DisplacesNode: true };
+        await using var watch = stops ? new ViolationWatch(plan, workload, allowsStaleReads) : null;
         await using var recorder = new HistoryRecorder(journal.Directory.History, journal.Clock, watch is null ? null : watch.Recorded);
-        using var runner = new Runner(
-            plan, cluster, recorder, journal, watch, new(() => schedule.Start(workload, TraitsOf(plan, cluster, journal.Directory))));
+        await using var history = new HistorySoFar(plan, cluster, workload, recorder, allowsStaleReads);
+        var generators = new Lazy<ScheduleRun>(() => schedule.Start(workload, TraitsOf(plan, cluster, journal.Directory)));
+        using var runner = new Runner(plan, cluster, recorder, history, journal, watch, generators);
         await using var grace = interrupt.Register(() => runner._giveUp.CancelAfter(RestartGrace));
         var liveness = await runner.PlayAsync(workload, interrupt);
         journal.Retract(runner._stopped.Contradictions);
+        var replicas = runner._replicas?.Verdict;
         Verdict?[] witnessed = await cluster.WhyLostAsync() is { } lost ? runner.WithoutHost(lost) :
         [
             ProcessesVerdict.Of(runner.Exits(), journal.Clock.StartNs),
@@ -110,16 +119,18 @@ internal sealed class Runner : IDisposable
             runner._powerCuts,
             runner.Progress(isComplete: liveness is not null),
             liveness ?? runner._stall,
-            runner._replicas?.Verdict is { } replicas && (liveness is not null || replicas.Validity == Validity.Invalid) ? replicas : null,
+            liveness is not null || watch?.Violation is not null || replicas?.Validity == Validity.Invalid ? replicas : null,
             watch?.Violation,
             cluster.UnreadableFields is [_, ..] fields ? new(RunEvidence.Description, Validity.Unknown, string.Join("; ", fields)) : null,
             cluster.SummarizeNetwork(recorder.Snapshot().Count(e => e.Type == EventType.Invoke)),
         ];
         await recorder.DisposeAsync(); // The verdict must not rest on a history that is not on the disk.
         journal.Directory.WriteLogs(runner._logs);
+        var coverage = runner._schedule.Value.Coverage([.. journal.Receipts], cluster.WhyUnsupported);
+        var untested = allowsStaleReads ? StaleReadPromise.WaivedRules : [];
         return new RunEvidence(recorder.Snapshot(), [.. journal.Receipts], [.. witnessed.OfType<Verdict>()], runner._logs)
         {
-            Coverage = runner._schedule.Value.Coverage([.. journal.Receipts], cluster.WhyUnsupported),
+            Coverage = [.. coverage.Select(situation => situation with { Rules = situation.Rules.RemoveRange(untested) })],
         };
     }
 
@@ -142,8 +153,8 @@ internal sealed class Runner : IDisposable
         };
 
     /// <summary>
-    /// Runs load and faults, heals the faults, and reads every key back. An interrupt ends the current phase and skips the others, except the heal. A
-    /// violation found during the load does the same.
+    /// Runs load and faults, heals the faults, and reads every key back. An interrupt ends the current phase and skips the others,
+    /// except the heal. A finding does the same in a run that stops at one.
     /// </summary>
     /// <returns>Whether the cluster recovered; null if an interrupt or a violation came before that was known.</returns>
     private async Task<Verdict?> PlayAsync(Workload workload, CancellationToken interrupt)
@@ -193,21 +204,24 @@ internal sealed class Runner : IDisposable
         return why is null ? null : PowerCutVerdict.NotTested(WorldCatalog.WithoutAdviceToOmit(why));
     }
 
-    /// <summary>What makes the run invalid already, apart from its history; null if nothing does. Called from another thread.</summary>
+    /// <summary>What makes the run invalid already; null if nothing does. Called from another thread.</summary>
     private Verdict? Finding()
     {
         var processes = ProcessesVerdict.Of(_nemesis.HasFailedStart ? Exits() : _cluster.UnexpectedExits);
-        Verdict?[] verdicts = [_nodes.Finding, processes, Progress(isComplete: false), StatusSoFar()];
+        Verdict?[] verdicts = [_nodes.Finding, processes, Progress(isComplete: false), .. CheckHistoryIfDue()];
         return Array.Find(verdicts, verdict => verdict?.Validity == Validity.Invalid);
     }
 
-    /// <summary>The check of what nodes have reported. It reads the whole history, so it is null unless it is due again.</summary>
-    private Verdict? StatusSoFar()
+    /// <summary>The checks that read the whole history. They also see what a streaming checker cannot, such as the final reads.</summary>
+    private Verdict?[] CheckHistoryIfDue()
     {
         if (_clock.NowNs < _statusDueNs || _journal.Directory.ReadChecks() is not { } checks)
-            return null;
+            return [];
         _statusDueNs = _clock.NowNs + Math.Max(StatusIntervalNs, _clock.NowNs / 20);
-        return StatusVerdict.Check(checks, _leaders.SettledStatuses, _recorder.Snapshot(), _nemesis.Receipts);
+        var status = StatusVerdict.Check(checks, _leaders.SettledStatuses, _recorder.Snapshot(), _nemesis.Receipts);
+        if (!_history.CanBeChecked || _history.Check(CheckLimit).Violations().FirstOrDefault() is not { } first)
+            return [status];
+        return [status, new(StreamingCheckers.VerdictName, Validity.Invalid, first.Sentence) { Evidence = [first.FirstImpossible] }];
     }
 
     private bool MustStart(string node) => NodeTargets.Members(_plan.Nodes, _nemesis.View).Contains(node);
@@ -326,11 +340,32 @@ internal sealed class Runner : IDisposable
         _stall = !cut.IsCancellationRequested && Liveness() is { Validity: Validity.Invalid } stall ? stall : null;
     }
 
-    /// <summary>Reads the key whose violation has stopped the run once more. That tells a stale answer from a lost write.</summary>
-    private Task ReadAgainAsync(Interpreter interpreter, Workload workload, CancellationToken interrupt) =>
-        _watch?.Violation?.Key is { } key && !interrupt.IsCancellationRequested
-            ? _finalReads.PlayAsync(interpreter, workload, [.. _recorder.Snapshot().Where(e => e.Key == key)], ReadAgainLimit, interrupt)
-            : Task.CompletedTask;
+    /// <summary>
+    /// Reads every key after a finding has stopped the run, so that it hides no lost write. Each wrong key is then read through every
+    /// node, which tells a stale read from a loss.
+    /// </summary>
+    private async Task ReadAgainAsync(Interpreter interpreter, Workload workload, CancellationToken interrupt)
+    {
+        if (_watch?.Finding is null || !_history.CanBeChecked || SkipsFinalChecks)
+            return;
+        var limit = _livenessLimit / 4;
+        await _finalReads.PlayAsync(interpreter, workload, _recorder.Snapshot(), limit, interrupt);
+        HistoryEvent[] wrong = [.. _history.Check(limit).Violations().Select(violation => violation.FirstImpossible)];
+        var everywhere = workload with { Final = (keys, workers) => FinalReads.Of(keys, workers, workload.Read, _ => _plan.Nodes.Length) };
+        await _finalReads.PlayAsync(interpreter, everywhere, wrong, limit, interrupt);
+    }
+
+    /// <param name="isHealthy">Whether the cluster has recovered. Only then must stale reads become fresh.</param>
+    private async Task ReadAllAsync(Interpreter interpreter, Workload workload, bool isHealthy, CancellationToken interrupt)
+    {
+        foreach (var waitNs in isHealthy ? _history.Passes(node: null) : [0])
+        {
+            await DelayAsync(waitNs / 1e9, interrupt);
+            await _finalReads.PlayAsync(interpreter, workload, _recorder.Snapshot(), _livenessLimit, interrupt);
+            if (interrupt.IsCancellationRequested || _finalReads.UnreadKeys().Count > 0)
+                return;
+        }
+    }
 
     private async Task FinalReadsAsync(Interpreter interpreter, Workload workload, CancellationToken interrupt)
     {
@@ -338,18 +373,19 @@ internal sealed class Runner : IDisposable
             return;
         _journal.Enter(Phase.FinalReads);
         await DelayAsync(workload.SettleSeconds, interrupt);
-        var history = _recorder.Snapshot();
-        if (_schedule.Value.Exam is not { } exam || Liveness().Validity != Validity.Valid)
+        var isHealthy = Liveness().Validity == Validity.Valid;
+        if (_schedule.Value.Exam is not { } exam || !isHealthy)
         {
-            await _finalReads.PlayAsync(interpreter, workload, history, _livenessLimit, interrupt);
+            await ReadAllAsync(interpreter, workload, isHealthy, interrupt);
             return;
         }
 
         // The final reads come after the restart, where they also show that every acknowledged write was durable.
-        var keys = FinalReadsCheck.KeysOf(workload, history);
+        var keys = FinalReadsCheck.KeysOf(workload, _recorder.Snapshot());
         _replicas = new ReplicaCheck(_cluster, workload, exam, RunAsync, _livenessLimit, _initialDigests)
         {
             Witnesses = _journal.Directory.ReadChecks()?.Witnesses ?? [],
+            Passes = _history.Passes,
         };
         await _replicas.ExamineAsync("at the end", keys, interrupt);
         if (_watch is not null && _replicas.Verdict is { Validity: Validity.Invalid } difference)
@@ -357,8 +393,8 @@ internal sealed class Runner : IDisposable
         if (interrupt.IsCancellationRequested)
             return;
         await RunAsync(exam.CrashAll());
-        await _finalReads.PlayAsync(interpreter, workload, _recorder.Snapshot(), _livenessLimit, interrupt);
-        if (exam.CanCrash && _finalReads.UnreadKeys().Count == 0 && !_finalReads.HasStalled)
+        await ReadAllAsync(interpreter, workload, isHealthy, interrupt);
+        if (exam.CanCrash && !interrupt.IsCancellationRequested && _finalReads.UnreadKeys().Count == 0 && !_finalReads.HasStalled)
             await _replicas.ExamineAsync("after a restart of all nodes", keys, interrupt);
 
         Task RunAsync(IGenerator<Fault> faults) => WithLoadAsync(

@@ -44,6 +44,9 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
     /// <summary>Whether a leadership transfer must reach the node that it names. Otherwise any new leader will do.</summary>
     public bool NamesSuccessor { get; init; } = true;
 
+    /// <inheritdoc cref="Scenarios.Nodes.NodeChecks.AllowsStaleReads"/>
+    public bool AllowsStaleReads { get; init; }
+
     private string First => cluster.Nodes[0];
 
     /// <summary>
@@ -51,8 +54,11 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
     /// </summary>
     public async IAsyncEnumerable<SmokeTestStep> PlayAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
-        await foreach (var step in StepsAsync(cancellation))
+        await foreach (var strict in StepsAsync(cancellation))
         {
+            var isStale = strict.Meaning is StepMeaning.StaleNode or StepMeaning.StaleAfterRestart or StepMeaning.ValueCameBack;
+            var step = isStale && AllowsStaleReads ? new(true, strict.What, "an old value, which 'stale-reads' allows") : strict;
+
             // The exit of a process is seen a moment after its connections break.
             if (!step.IsRight)
                 await Task.Delay(ExitDelay, cancellation);

@@ -130,7 +130,7 @@ internal sealed record BuiltInSystem(string Name, string Program, string Hint, F
 {
     public ImmutableArray<SystemOption> Options { get; init; } = [];
 
-    public NodeChecks Checks { get; init; } = new();
+    public Func<Plan, NodeChecks> Checks { get; init; } = _ => new();
 
     /// <summary>The command that prints the version of a program.</summary>
     public Func<string, ImmutableArray<string>> VersionCommand { get; init; } = program => [program, "--version"];
@@ -148,7 +148,7 @@ internal sealed record BuiltInSystem(string Name, string Program, string Hint, F
         return new SystemFactory(Name, context => Make(context, program))
         {
             Options = Options,
-            Checks = _ => Checks,
+            Checks = Checks,
             Installation = _ => installation,
             Files = _ => ExternalProgram.Locate(program) is { } path ? [path] : [],
         };

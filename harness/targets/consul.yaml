@@ -37,6 +37,7 @@ operator:
 clock: {path: /v1/agent/self}
 
 # With `consistent` the leader first asks a quorum. With `default` it trusts its lease, and `stale` lets any server answer.
+stale-reads: {when: "{option:reads=consistent|default|stale}", is: [default, stale]}
 read:
   request: GET /v1/kv/{key}?{option:reads=consistent|default|stale}
   answers:

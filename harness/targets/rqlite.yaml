@@ -36,6 +36,7 @@ operator:
   join: []
 
 # A `linearizable` read asks a quorum, and a `strong` one goes through the log. With `weak`, a leader answers without asking anyone.
+stale-reads: {when: "{option:reads=linearizable|strong|weak}", is: weak}
 read:
   request: POST /db/query?level={option:reads=linearizable|strong|weak}
   body: &select '[["SELECT v FROM kv WHERE k = ?", {key.json}]]'

@@ -57,6 +57,8 @@ after-start:
 
 client: [/usr/bin/python3, -S, "{here}/vault.py", serve, "{ip}:{port.client}", "{saved.token}", "{data}", "{config}/vault.log"]
 delete: client
+# The active node reads without asking a quorum, as documented. The option changes only what is demanded of its reads.
+stale-reads: {when: "{option:reads=stale|fresh}", is: stale}
 # No endpoint has a node's current term or its Raft role: the metrics are refreshed once a second, and `is_self` of sys/leader becomes true
 # only after the new leader has committed several entries. A follower does not log its term either. So the client program reads the term
 # from the node's raft.db, and the role from its log. If the disk is not visible, as in a container, only a leader has a term.

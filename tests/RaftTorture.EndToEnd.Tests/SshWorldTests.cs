@@ -74,10 +74,9 @@ public sealed class SshWorldTests
     }
 
     [Slow]
-    [TestCase("linearizable", "partition,kill,pause,clock", "40", ExitCode.Valid)]
-    [TestCase("serializable", "partition", "120", ExitCode.Invalid)]
-    public async Task Etcd_is_invalid_only_with_serializable_reads_and_its_logs_and_data_are_downloaded(
-        string reads, string faults, string seconds, int expected)
+    [TestCase("linearizable", "partition,kill,pause,clock", "40")]
+    [TestCase("serializable", "partition", "20")]
+    public async Task Etcd_keeps_the_promise_of_its_reads_and_its_logs_and_data_are_downloaded(string reads, string faults, string seconds)
     {
         using var run = _hosts.Run(
         [
@@ -87,11 +86,11 @@ public sealed class SshWorldTests
 
         var (exitCode, output, error) = await run.EndAsync();
 
-        Assert.That(exitCode, Is.EqualTo(expected), output + error);
+        Assert.That(exitCode, Is.EqualTo(ExitCode.Valid), output + error);
         Assert.That(File.ReadAllText($"{run.RunDirectory}/nodes/n3/node.log"), Does.Contain("raft"));
 
         // etcd preallocates so much space that a valid run deletes the downloaded data.
-        Assert.That($"{run.RunDirectory}/nodes/{(reads == "linearizable" ? "deleted.txt" : "n3/data/etcd/member/snap/db")}", Does.Exist);
+        Assert.That($"{run.RunDirectory}/nodes/deleted.txt", Does.Exist);
     }
 
     private sealed class Hosts : IDisposable

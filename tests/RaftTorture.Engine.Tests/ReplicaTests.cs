@@ -150,6 +150,28 @@ public sealed class ReplicaTests
         Assert.That(readers, Is.EqualTo(order.Split(' ')));
     }
 
+    [Test]
+    public async Task No_election_is_tried_for_a_standby_once_the_voters_are_examined()
+    {
+        string[] voters = ["n1", "n3"];
+        var leader = "n1";
+        var cluster = new MemoryCluster
+        {
+            StatusOf = node => new(node, 1, node == leader, 7, 7),
+            Applying = (fault, _) =>
+            {
+                leader = fault is Fault.Transfer { To: { } to } && voters.Contains(to) ? to : leader;
+                return Task.CompletedTask;
+            },
+        };
+        var plan = Paced with { Nemesis = ["paced", "transfer", "partition"] };
+
+        var verdict = await ExamineInVirtualTimeAsync(plan, cluster, _ => Value.Absent, voters.Length);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid));
+        Assert.That(cluster.Applied, Is.EqualTo(new Fault.Transfer[] { new("n2"), new("n3") }));
+    }
+
     private static Task<Verdict> ExamineByPausesAsync(bool canWin, Func<string, Value> valueAt)
     {
         var (nodes, leader, term) = (new[] { "n1", "n2", "n3" }, "n1", 1);
@@ -214,10 +236,11 @@ public sealed class ReplicaTests
     }
 
     /// <summary>Runs the examination's faults and reads one step at a time, 10 ms apart, so that its waits cost nothing.</summary>
-    private static async Task<Verdict> ExamineInVirtualTimeAsync(Plan plan, MemoryCluster cluster, Func<string, Value> valueAt)
+    private static async Task<Verdict> ExamineInVirtualTimeAsync(
+        Plan plan, MemoryCluster cluster, Func<string, Value> valueAt, int? voters = null)
     {
         var workload = WorkloadCatalog.Create(plan, new ReadableTestData(1));
-        var run = ScheduleCatalog.Create(plan).Start(workload, new(ReportsLeader: true) { CanPause = true });
+        var run = ScheduleCatalog.Create(plan).Start(workload, new(ReportsLeader: true, voters) { CanPause = true });
         var (nowNs, inForce) = (0L, ImmutableArray<Fault>.Empty);
         var check = new ReplicaCheck(cluster, workload, run.Exam!, RunAsync, TimeSpan.Zero, initial: []);
         await check.ExamineAsync("at the end", ["k"], CancellationToken.None);
@@ -238,7 +261,7 @@ public sealed class ReplicaTests
                 if (step is not Step<Fault>.Emit { Item: var fault })
                     continue;
                 await cluster.ApplyAsync(fault, CancellationToken.None);
-                inForce = fault.IsHeal ? inForce.RemoveAll(healed => fault.Equals(healed.Heal)) : inForce.Add(fault);
+                inForce = fault.Heal is null ? inForce.RemoveAll(healed => fault.Equals(healed.Heal)) : inForce.Add(fault);
             }
         }
     }

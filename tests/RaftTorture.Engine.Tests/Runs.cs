@@ -7,6 +7,7 @@ using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Generators;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Schedules;
+using RaftTorture.Systems;
 using RaftTorture.Worlds;
 
 // Runs mostly wait for their phases to pass.
@@ -35,6 +36,7 @@ internal static class Runs
         var run = store.TestRunOf(plan, cluster) with
         {
             Observe = _ => watcher,
+            System = plan.System == Plan.ReferenceSystem ? null : SystemCatalog.Find(plan)! with { Installation = _ => null },
 
             // Triggers compare the time with that of their observations.
             Schedule = new RandomSchedule(plan)

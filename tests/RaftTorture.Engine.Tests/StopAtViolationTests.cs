@@ -8,6 +8,7 @@ using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Schedules;
+using RaftTorture.Scenarios.Workloads;
 using RaftTorture.TestKit;
 
 namespace RaftTorture.Engine.Tests;
@@ -43,15 +44,25 @@ public sealed class StopAtViolationTests
     }
 
     [Test]
-    public async Task The_key_of_the_violation_is_read_again_at_the_end()
+    public async Task A_stopped_run_reads_every_key_again_and_a_wrong_one_through_every_node()
     {
-        var watcher = new Watcher();
-        var run = await _store.RunAsync(Long with { Workload = "register" }, new MemoryCluster { StaleNode = "n4" }, watcher);
+        var run = await _store.RunAsync(Long, new MemoryCluster { StaleNode = "n4" });
 
-        var last = run.History.Last(e => e.Type == EventType.Invoke);
-        Assert.That(last.F, Is.EqualTo("read"));
-        Assert.That(last.TimeNs, Is.GreaterThan(run.Phases.Single(phase => phase.Phase == Phase.Heal).TimeNs));
-        Assert.That(watcher.Notices, Has.One.StartsWith($"stopped at the first violation: key {last.Key}:"));
+        var lastWrite = run.History.Last(e => e is { Type: EventType.Invoke, F: not "read" });
+        var readers = run.History.Where(e => e.Type == EventType.Ok && e.F == "read" && e.Index > lastWrite.Index)
+            .ToLookup(e => e.Key, e => e.Node);
+        Assert.That(readers.Select(key => key.Key), Is.EquivalentTo(run.History.Select(e => e.Key).Distinct()));
+        Assert.That(readers[run.Verdict.Violations().First().FirstImpossible.Key].Distinct(), Is.EquivalentTo(run.Plan.Nodes));
+    }
+
+    [Test]
+    public async Task A_workload_without_a_streaming_checker_stops_too()
+    {
+        var cluster = new MemoryCluster { Intercept = (_, _) => new Completion.Ok(Value.Of(-7)) };
+
+        var run = await _store.RunAsync(Long with { Workload = "counter", RateHz = 50 }, cluster);
+
+        Assert.That((run.Verdict.Validity, run.Verdict.Facts[0].Key), Is.EqualTo((Validity.Invalid, "stopped")));
     }
 
     [Test]

@@ -62,6 +62,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
             ChecksOneLeader = _system.ChecksOneLeader,
             ChecksMajority = _system.ChecksMajority,
             ChecksSuccessor = _system.ChecksSuccessor,
+            AllowsStaleReads = _system.AllowsStaleReads,
             KeyTtlSeconds = _system.KeyTtlSeconds,
             MaxClockJumpSeconds = _system.MaxClockJumpSeconds,
             FailOn = _system.FailOn is { } check ? [check] : [],
@@ -152,7 +153,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
             // The trial says what it was waiting for.
         }
 
-        var history = ModelCatalog.Create("register").Check(_history, CheckLimits.None).UnknownIfUntested();
+        var promised = _system.AllowsStaleReads ? StaleReadPromise.Excuse(_history) : _history;
+        var history = ModelCatalog.Create("register").Check(promised, CheckLimits.None).UnknownIfUntested();
         var isAtStart = _system.FailsAfterPowerCut || _system.LosesFirstStartFile;
         var processes = ProcessesVerdict.Of(_crash is null ? [] : [new NodeExit("", Code: 1, _crash) { IsAtStart = isAtStart }]);
         return Verdict.Compose("run", [history, .. trial.Finish("in memory"), processes]);
@@ -355,6 +357,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     public void Abandon(Request request) => Complete(request, new Completion.Unknown("no answer"));
 
     public void CloseIdleClients() => _sessionUsedMs = null;
+
+    public void RecordMark(HistoryEvent mark) => _history.Add(mark with { Index = _history.Count, TimeNs = ElapsedNs });
 
     public void RecordPossibleExpiry(string key)
     {

@@ -120,6 +120,9 @@ internal sealed record MemorySystem(string Name)
     /// <summary>What a node returns for a local read, given the value that it has applied; null if it has no local reads.</summary>
     public Func<string?, string?>? LocalRead { get; init; }
 
+    /// <summary>Whether its target file has <c>stale-reads</c>.</summary>
+    public bool AllowsStaleReads { get; init; }
+
     public bool HasPreVotes { get; init; }
 
     /// <summary>A node that has not been restarted grants no pre-vote for this long after each of its own timeouts.</summary>

@@ -438,6 +438,22 @@ internal sealed class RuleTableTests
         Assert.That(seen.Distinct(), Is.EqualTo(["durable-vote?", search.Failures.Single().Failure.Id]));
     }
 
+    [TestCase("first-read", "Q03")]
+    [TestCase("deposed-read", "Q01")]
+    [TestCase("read-quorum", "Q05")]
+    public void A_rule_about_fresh_reads_is_not_tested_if_reads_may_be_stale(string rule, string bug) =>
+        Assert.That(Test(rule, Plain.With(bug) with { AllowsStaleReads = true }, Plain).State, Is.EqualTo(RuleState.Untestable));
+
+    [TestCase("durable-entry", "D01")]
+    [TestCase("previous-entry", "R01")]
+    public void A_rule_about_data_is_still_decided_if_reads_may_be_stale(string rule, string bug)
+    {
+        var correct = Plain with { AllowsStaleReads = true, HasDigests = false };
+
+        Assert.That(Test(rule, correct).State, Is.EqualTo(RuleState.Held));
+        Assert.That(WithoutAssertions(() => Test(rule, correct.With(bug), correct)).State, Is.EqualTo(RuleState.Broken));
+    }
+
     /// <summary>
     /// Switches off the replica's own assertions, which would stop it before the harness can see the symptom of some bugs.
     /// </summary>

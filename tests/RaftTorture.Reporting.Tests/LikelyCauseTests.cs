@@ -155,6 +155,13 @@ public class LikelyCauseTests
             .Write("n1", "x", 1, 5.5).Leads("n2", 2, 6).Read("n2", "x", null, 8)),
         Is.EqualTo(cause));
 
+    [TestCase("n3", "cut-off-read")]
+    [TestCase("n4", "follower-read")]
+    public void A_follower_that_reaches_a_former_leader_may_have_forwarded_its_read(string reader, string cause) => Assert.That(
+        CauseOf(new ScriptedRun { Nodes = ["n1", "n2", "n3", "n4", "n5"] }.Leads("n1", 1, 1, 5.5).CutOff(["n1", "n3"], 5, 9)
+            .Leads("n2", 2, 6).Write("n2", "x", 1, 7).Read(reader, "x", null, 8)),
+        Is.EqualTo(cause));
+
     [Test]
     public void A_stale_follower_read_does_not_prove_that_a_minority_write_was_lost() => Assert.That(
         CauseOf(Deposed(until: 9).Write("n1", "x", 1, 5.1).Read("n3", "x", null, 5.2)), Is.EqualTo("follower-read"));

@@ -150,8 +150,13 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
         {
             await cluster.StartAsync(interrupt);
             print($"{ValidationCoverage.PassedStep}  {plan.Nodes.Length} nodes run in the {plan.World} world and respond");
-            var namesSuccessor = system?.Checks(plan).Skipped.Contains(StatusVerdict.NamedSuccessor) is not true;
-            await foreach (var step in new SmokeTest(cluster, StepTimeout) { NamesSuccessor = namesSuccessor }.PlayAsync(interrupt))
+            var checks = system?.Checks(plan) ?? new();
+            var test = new SmokeTest(cluster, StepTimeout)
+            {
+                NamesSuccessor = !checks.Skipped.Contains(StatusVerdict.NamedSuccessor),
+                AllowsStaleReads = checks.AllowsStaleReads,
+            };
+            await foreach (var step in test.PlayAsync(interrupt))
             {
                 Add(step);
                 if (IsOver || step.Exit is not null)
@@ -249,11 +254,12 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
                 ProcessesVerdict.Of([step.Exit!]).NodeFailures![0], step.Exit!.IsAtStart ? [written, restart] : [$"{step.What}."], place),
             StepMeaning.StaleNode => Occurrences.FromCheck(
                 WrongData("follower-read", "Stale read without any fault"), TriggerClass.None,
-                [written, .. answers, finding], place),
+                [written, .. answers, finding], place with { SecondReading = StaleReadPromise.Advice }),
             StepMeaning.StaleAfterRestart => Occurrences.FromCheck(
                 WrongData("early-read", "Stale read after all nodes restart, until the next write"),
                 TriggerClass.Restart | TriggerClass.LeaderChange,
-                [written, restart, "Reads return the value only after another write.", finding], place),
+                [written, restart, "Reads return the value only after another write.", finding],
+                place with { SecondReading = StaleReadPromise.Advice }),
             StepMeaning.LostAfterRestart => Occurrences.FromCheck(
                 WrongData("lost-in-restart", "Acknowledged write lost after all nodes restart (kill -9 is enough)"), TriggerClass.Restart,
                 [written, restart, "It acknowledges another write.", finding], place with { SecondReading = step.Remedy }),

@@ -82,13 +82,14 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
     /// <exception cref="PlanException">The method of the case cannot test this system.</exception>
     internal Plan PlanOf(CampaignCase each, CampaignPlan campaign)
     {
-        // Only the validation knows which findings are expected, and only the search which of its own the baseline has.
-        var stops = campaign.RunFlags.Contains(Validation.StopFlag) && campaign.Expected is not { Findings.Count: > 0 }
-            && (campaign.Baseline is null || each.Method == Method.Fuzz);
+        // Only the validation knows which findings are expected, and only the search which of its own the baseline has. A test must go
+        // on after such a finding, or it could never pass. After any other, the rest of a real-time test is time that the next seed needs.
+        var areFindingsNew = campaign.Expected is not { Findings.Count: > 0 } && (campaign.Baseline is null || each.Method == Method.Fuzz);
+        var stops = areFindingsNew && campaign.RunFlags.Contains(Validation.StopFlag);
         var plan = resolve(each.Method switch
         {
             Method.Check => _run,
-            Method.Run => RunOf(each) with { StopAtViolation = stops },
+            Method.Run => RunOf(each) with { StopAtViolation = stops || (areFindingsNew && each.Known is null) },
             Method.Operations => OperationOf(each.Operation!) with { Seed = each.Seed, StopAtViolation = stops },
             _ => SweepOf(each) with { StopAtViolation = stops && each.Known is null },
         });

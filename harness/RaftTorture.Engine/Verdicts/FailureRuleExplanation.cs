@@ -4,6 +4,7 @@ using RaftTorture.Checking.Results;
 using RaftTorture.Reporting.Incidents;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems;
 using RaftTorture.Systems.Described;
 
@@ -19,13 +20,30 @@ internal static class FailureRuleExplanation
     /// <param name="directory">The run directory, in which a recorded run may have its target file.</param>
     public static Verdict Add(Verdict verdict, Plan plan, RunDirectory directory)
     {
+        if (FindSource(plan, directory) is not { } source)
+            return verdict;
+        return AddAbsentRule(Append(verdict, violation => RuleOf(violation, source)), source, directory);
+    }
+
+    /// <summary>Names the field that allows stale reads, if the history has no other violation.</summary>
+    public static Verdict AddStaleReadAdvice(Verdict verdict, Plan plan, RunDirectory directory)
+    {
+        if (verdict.Validity != Validity.Invalid || FindSource(plan, directory) is null)
+            return verdict;
+        var stages = directory.ReadMoves().Where(move => move.Kind is MoveKind.Audit or MoveKind.Scenario).ToList();
+        return verdict.Violations().All(IsOnlyStale) ? Append(verdict, _ => $"; {StaleReadPromise.Advice}") : verdict;
+
+        // The final checks of lockstep read from the leader of a healthy cluster, so an old value there is a wrong state.
+        bool IsOnlyStale(Violation violation) => violation.Class is ViolationClass.StaleRead or ViolationClass.Inversion
+            && stages.FindLast(move => move.TimeNs < violation.FirstImpossible.TimeNs) is not { Kind: MoveKind.Audit };
+    }
+
+    private static TargetSource? FindSource(Plan plan, RunDirectory directory)
+    {
         var name = SystemName.Parse(plan.System);
         var file = SystemCatalog.TargetFileOf(name.Name) ?? (SystemCatalog.Names.Contains(name.Name) ? null : name.Name);
         var path = file is null ? null : Array.Find([file, Path.Combine(directory.Path, file)], File.Exists);
-        if (path is null)
-            return verdict;
-        var source = new TargetSource(path, name.Versions.FirstOrDefault());
-        return AddAbsentRule(Add(verdict, source), source, directory);
+        return path is null ? null : new TargetSource(path, name.Versions.FirstOrDefault());
     }
 
     /// <summary>
@@ -53,21 +71,20 @@ internal static class FailureRuleExplanation
         };
     }
 
-    /// <summary>
-    /// Adds to each violation the rule that made an operation count as failed. The summary gets that of the first violation.
-    /// </summary>
-    private static Verdict Add(Verdict verdict, TargetSource source)
+    /// <summary>Adds a clause to each violation. The summary gets that of the first.</summary>
+    private static Verdict Append(Verdict verdict, Func<Violation, string?> clause)
     {
         if (verdict.Violations().FirstOrDefault() is not { } first)
             return verdict;
         return verdict with
         {
-            Summary = verdict.Summary + RuleOf(first, source),
-            Violation = verdict.Violation is { } own ? own with { Sentence = own.Sentence + RuleOf(own, source) } : null,
-            Parts = [.. verdict.Parts.Select(part => Add(part, source))],
+            Summary = verdict.Summary + clause(first),
+            Violation = verdict.Violation is { } own ? own with { Sentence = own.Sentence + clause(own) } : null,
+            Parts = [.. verdict.Parts.Select(part => Append(part, clause))],
         };
     }
 
+    /// <summary>The rule that made an operation of a violation count as failed; null if there is none.</summary>
     private static string? RuleOf(Violation violation, TargetSource source) =>
         violation.Named.FirstOrDefault(operation => operation.Completion?.Type == EventType.Fail) is { Completion: { } failed }
         && AppliedRuleFinder.Find(source, failed) is var (line, text)

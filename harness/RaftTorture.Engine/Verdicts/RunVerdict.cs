@@ -45,11 +45,19 @@ internal static class RunVerdict
         IEnumerable<IChecker>? custom = null)
     {
         var (history, limits) = (evidence.History, Limits(plan));
-        var seen = FailureRuleExplanation.Add(workload.Check(history, limits), plan, directory);
         var checks = directory.ReadChecks();
-        var logHint = evidence.Logs.Count > 0 ? LogHint.Of(evidence.Logs, history, seen) : null;
+        var allowsStaleReads = checks is { AllowsStaleReads: true };
+        var promised = allowsStaleReads ? StaleReadPromise.Excuse(history) : history;
+        var seen = FailureRuleExplanation.Add(workload.Check(promised, limits), plan, directory);
+        var logHint = evidence.Logs.Count > 0 ? LogHint.Of(evidence.Logs, promised, seen) : null;
         var mustAgree = checks?.Skipped.Contains(StatusVerdict.SameLog) != true;
         seen = logHint?.Seen ?? seen;
+        Verdict[] witnessed = [.. evidence.Witnessed.Select(part => ReplicaCheck.WithViolation(part, seen, history))];
+        if (allowsStaleReads)
+            seen = StaleReadPromise.Restate(seen, history);
+        else if (!witnessed.Any(part => part is { Checker: ReplicaCheck.Name, Validity: Validity.Invalid }))
+            seen = FailureRuleExplanation.AddStaleReadAdvice(seen, plan, directory);
+
         // In lockstep most operations are meant to fail, and the situation part says whether the test reached its end.
         var isTrial = plan.Traits().IsStepped;
         var lost = evidence.Witnessed.FirstOrDefault(part => part.Checker is RunEvidence.Hosts or RunEvidence.Store);
@@ -61,8 +69,8 @@ internal static class RunVerdict
             plan.Availability == 0 || lost is not null ? null : AvailabilityVerdict.Of(plan.Availability, history),
             schedule.Judge(evidence.Receipts),
             OperationVerdict.CheckShutdowns(evidence.Receipts, checks ?? new()),
-            .. evidence.Witnessed.Select(part => ReplicaCheck.WithViolation(part, seen, history))
-                .Select(part => RepeatedError.AddTo(part, plan.Nodes, NodeLogs.Read(directory, plan.Nodes, checks?.ClockStartNs ?? 0))),
+            .. witnessed.Select(part =>
+                RepeatedError.AddTo(part, plan.Nodes, NodeLogs.Read(directory, plan.Nodes, checks?.ClockStartNs ?? 0))),
             .. lost?.Checker == RunEvidence.Store ? [] : CheckNodes(plan, checks, directory, evidence), // The full disk may be theirs.
             checks is null ? null : StatusVerdict.Check(checks, directory.ReadStatuses(), history, evidence.Receipts),
             logHint is { HasDiverged: true } && mustAgree ? logHint.Log with { Validity = Validity.Invalid } : logHint?.Log,

@@ -34,7 +34,7 @@ internal static class LeaderReadCheck
             var isElected = electsOne && index == 1;
             var agrees = !isElected && values.Count == keys.Length && c.Cluster.ReadLocally(node.Name, keys)?.SequenceEqual(values) is true;
             var gap = agrees ? null
-                : c.TryMakeLeader(node, mayTransfer: !isElected) ? ReadKeys(c, node, keys, values)
+                : c.TryMakeLeader(node, mayTransfer: !isElected) ? ReadSettled(c, node, keys, values)
                 : $"{node} did not become the leader";
             if (gap is null)
                 answers[node] = [.. values];
@@ -58,10 +58,37 @@ internal static class LeaderReadCheck
     /// </summary>
     public static bool HasViolation(Conductor c)
     {
+        var history = c.Abilities.AllowsStaleReads ? StaleReadPromise.Excuse(c.Cluster.History) : c.Cluster.History;
+        return Check(c, history).Validity == Validity.Invalid;
+    }
+
+    private static Verdict Check(Conductor c, IReadOnlyList<HistoryEvent> history)
+    {
         const long maxBytes = 1L << 28, limitNs = 5000 * SystemProfile.MsNs;
         var (keys, endNs) = (KeysOf(c).ToHashSet(), c.Cluster.ElapsedNs + limitNs);
-        var history = c.Cluster.History.Where(e => e.Key is { } key && keys.Contains(key)).ToList();
-        return new LinearizabilityChecker().Check(history, new(maxBytes, () => c.Cluster.ElapsedNs > endNs)).Validity == Validity.Invalid;
+        var readBack = history.Where(e => e.Key is { } key && keys.Contains(key)).ToList();
+        return new LinearizabilityChecker().Check(readBack, new(maxBytes, () => c.Cluster.ElapsedNs > endNs));
+    }
+
+    /// <summary>Reads the keys from a leader. If reads may be stale, it repeats that until they are settled.</summary>
+    private static string? ReadSettled(Conductor c, Member leader, string[] keys, List<Value> values)
+    {
+        var passes = !c.Abilities.AllowsStaleReads ? [0]
+            : StaleReadPromise.Passes(null, c.LivenessNs, () => c.Cluster.History, history => Check(c, history), c.Cluster.RecordMark);
+        foreach (var waitNs in passes)
+        {
+            if (waitNs > 0)
+            {
+                c.Elapse(c.All, (double)waitNs / c.Profile.ElectionNs);
+                if (c.Stabilize() != leader)
+                    return $"{leader} did not stay the leader";
+            }
+
+            if (ReadKeys(c, leader, keys, values) is { } gap)
+                return gap;
+        }
+
+        return null;
     }
 
     /// <summary>Reads every key from a leader that has just committed a write with all followers, so that any lease is valid.</summary>

@@ -111,6 +111,9 @@ internal interface ILockstepCluster
     /// <summary>Adds a delete with an unknown outcome to the history, without sending it.</summary>
     void RecordPossibleExpiry(string key);
 
+    /// <summary>Adds an event of the harness to the history, with the next index and the current time.</summary>
+    void RecordMark(HistoryEvent mark);
+
     /// <summary>Starts all nodes for the first time, and sets the cluster up.</summary>
     /// <param name="startLast">If not null, it is called to start the last node with <see cref="Start"/>.</param>
     void StartAll(Action? startLast);
@@ -263,6 +266,9 @@ internal sealed record LockstepAbilities(
 
     /// <inheritdoc cref="NodeChecks.SynchronizesWallClocks"/>
     public bool SynchronizesWallClocks { get; init; }
+
+    /// <inheritdoc cref="NodeChecks.AllowsStaleReads"/>
+    public bool AllowsStaleReads { get; init; }
 
     /// <inheritdoc cref="NodeChecks.KeyTtlSeconds"/>
     public int? KeyTtlSeconds { get; init; }

@@ -135,7 +135,7 @@ public sealed partial record Activity
         },
         new("read", "new-leader", LeaderChange, "A new leader and a lagging follower receive reads before the first commit of the term.")
         {
-            Script = ClientActivities.ReadAtNewLeader, Settings = WithoutLag,
+            Script = ClientActivities.ReadAtNewLeader, Prerequisites = FreshReads, Settings = WithoutLag,
         },
         new("members", "remove", MembershipChange, "A follower is removed.")
         {

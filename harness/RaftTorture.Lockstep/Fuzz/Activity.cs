@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
@@ -84,7 +85,8 @@ public sealed partial record Activity(string Name, string Start, TriggerClass Tr
 
     /// <summary>Returns a prerequisite that the target file or earlier trials show to be missing, or null.</summary>
     internal string? WhyUntestable(LockstepAbilities abilities, SystemProfile profile) =>
-        !abilities.ReportsLeader ? "needs 'leader' in the target file"
+        abilities.AllowsStaleReads && Prerequisites.HasFlag(ActivityPrerequisites.FreshReads) ? $"needs {StaleReadPromise.Prerequisite}"
+        : !abilities.ReportsLeader ? "needs 'leader' in the target file"
         : abilities.Voters < Episode.NodeCount ? $"needs {Episode.NodeCount} voters, but 'voters' is {abilities.Voters}"
         : Command == Commands.Transfer && !abilities.CanTransfer ? "needs 'transfer' under 'operator' in the target file"
         : Command == Commands.Snapshot && !abilities.CanSnapshot ? "needs 'snapshot' under 'operator' in the target file"
@@ -137,4 +139,7 @@ internal enum ActivityPrerequisites
 
     /// <summary>Its cluster of three has only one voter for a while.</summary>
     OneVoter = 16,
+
+    /// <summary>All that it can show is a stale read.</summary>
+    FreshReads = 32,
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.ExtraVariant;
 using static RaftTorture.Lockstep.RulePrerequisites;
 
@@ -313,7 +314,8 @@ public sealed record Rule(string Name, string Statement, string Source)
 
     /// <summary>Returns a prerequisite that the target file or the machine lacks, or null.</summary>
     internal string? WhyUntestable(LockstepAbilities abilities) =>
-        Prerequisites.HasFlag(DuplicateDetection) && !abilities.DetectsDuplicates ? "needs 'detects-duplicates' in a target file"
+        abilities.AllowsStaleReads && StaleReadPromise.WaivedRules.Contains(Name) ? $"needs {StaleReadPromise.Prerequisite}"
+        : Prerequisites.HasFlag(DuplicateDetection) && !abilities.DetectsDuplicates ? "needs 'detects-duplicates' in a target file"
         : (Prerequisites & (Leader | Terms | Applied)) != 0 && !abilities.ReportsLeader ? "needs 'leader' in the target file"
         : Prerequisites.HasFlag(Terms) && !abilities.ChecksOneLeader
             ? "needs the status check 'one-leader', which the target file switches off"

@@ -4,6 +4,7 @@ using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Reporting.Findings;
 
@@ -55,6 +56,7 @@ internal static class FindingAssumptions
         SecondApply.IsShownBy(violation, test) ? "A write takes effect at most once, if the client sends it once."
         : violation.Class == ViolationClass.AbortedRead ? "A write that is reported as failed takes no effect."
         : violation.RulesOut is { } level ? $"Transactions are isolated. This history rules out {level}."
+        : StaleReadPromise.HasSettledReads(test.History) ? "Reads may be stale, but a healthy cluster comes to return the latest writes."
         : "Operations are linearizable: each takes effect at one moment between its request and its response. So a read sees every write "
             + "that was acknowledged before it began.";
 

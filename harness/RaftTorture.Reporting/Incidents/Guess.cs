@@ -31,6 +31,7 @@ internal sealed record Mistake(string Id, string Sentence, params string[] Rules
         DeposedRead = new("deposed-read", "A deposed leader answered a read without confirming its term with a majority.", "deposed-read"),
         EarlyRead = new("early-read", "A new leader answered a read before it had applied all committed entries.", "first-read"),
         FollowerRead = new("follower-read", "A follower answered a read from its own state.", "Only a confirmed leader reads (§8)."),
+        CutOffRead = new("cut-off-read", "Nodes that were cut off from the leader answered a read.", "deposed-read"),
         MismatchedAnswer = new("mismatched-answer", "Responses are matched with the wrong requests.", "deposed-answer"),
         DeposedAnswer = new(
             "deposed-answer",

@@ -17,6 +17,7 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
     /// <summary>Contact for less than this time is within the measuring error of fault times.</summary>
     private const long NoContactNs = 50_000_000;
 
+    private readonly bool _allowsStaleReads = StaleReadPromise.HasSettledReads(run.Record.History);
     private readonly Dictionary<LeaderPeriod, long> _firstCommitNs = [];
     private readonly List<OperationSpan> _writes = [.. run.Spans.Where(Failure.IsAcknowledgedWrite)];
     private readonly ILookup<string?, OperationSpan> _reads =
@@ -39,6 +40,8 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
             return guess;
         if (read.Invoke.F != Functions.Read || known.Invoke.F == Functions.Txn)
             return null;
+        if (_allowsStaleReads)
+            return write is null ? null : LastingLoss(write, read);
         var own = PeriodOf(read);
         if (own is not null && cluster.SuccessorOf(own, End(known) + PollDelayNs) is { } next && known.Completion!.Node != own.Node)
         {
@@ -135,21 +138,42 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
     }
 
     /// <summary>
-    /// Checks for a follower read. A follower may forward reads, so the leader must have been unreachable, or must have had the write.
+    /// Checks for a follower read. A follower may forward reads, so the leader must have been unreachable, or must have had the write. A
+    /// former leader on the follower's side may answer even after it has stepped down.
     /// </summary>
     private Guess? FollowerRead(OperationSpan known, OperationSpan read, LeaderPeriod leader)
     {
         if (read.Completion!.Node is not { } node || cluster.PeriodOf(node, Start(read) - PollDelayNs, End(read)) is not null)
             return null;
         var leading = cluster.Leaders.FindAll(period => Overlaps(period, read));
-        if (leading.TrueForAll(period => cluster.WereApart(period.Node, node, Start(read), End(read))))
+        var former = cluster.Leaders.FindLast(period => period.StartNs < leader.StartNs && period.Node != node
+            && !AreApart(period.Node, node) && AreApart(period.Node, leader.Node));
+        if (former is not null && AreApart(node, leader.Node))
+        {
+            return new(Mistake.CutOffRead, End(read), $"{node} could not reach the leader, {leader.Node}. The history does not show "
+                + $"whether it answered itself or asked {former.Node}, which had led{former.InTerm}.");
+        }
+
+        if (leading.TrueForAll(period => AreApart(period.Node, node)))
             return new(Mistake.FollowerRead, End(read), $"{node} was a follower, and could reach no leader.");
         var hadWrite = IsUnder(leader, known)
             || (Start(read) >= FirstCommitNs(leader) && ReadsIn(leader, read).Any(later => Shows(later, known)));
         var isLasting = ReadsIn(leader, read).Any(later => PeriodOf(later) == leader && later.Completion!.Value == read.Completion.Value);
-        return leading is [_] && hadWrite && !isLasting
+        return leading is [_] && former is null && hadWrite && !isLasting
             ? new(Mistake.FollowerRead, End(read), $"{node} was a follower. The leader, {leader.Node}, had the write.")
             : null;
+
+        bool AreApart(string one, string other) => cluster.WereApart(one, other, Start(read), End(read));
+    }
+
+    /// <summary>Explains a write that a read missed although it had the time to become fresh.</summary>
+    private Guess? LastingLoss(OperationSpan lost, OperationSpan read)
+    {
+        var node = read.Completion!.Node;
+        var later = _reads[lost.Invoke.Key].Where(each => Start(each) > Start(read) && each.Completion!.Node != node);
+        if (later.FirstOrDefault(each => Shows(each, lost)) is { } other)
+            return new(Mistake.DivergedReplica, End(lost), $"{node} lacks a write that {other.Completion!.Node} has.");
+        return cluster.LeaderAt(End(read)) is { } leader && leader.Node == node ? Loss(lost, leader) : null;
     }
 
     /// <summary>Explains a write that is missing from the state of a leader.</summary>

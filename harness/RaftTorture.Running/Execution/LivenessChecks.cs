@@ -218,6 +218,7 @@ internal sealed class FinalReadsCheck(Plan plan, ICluster cluster) : IDisposable
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt, _noProgress.Token);
         _noProgress.CancelAfter(_timeLimit);
         await interpreter.PlayAsync(paced, stop.Token);
+        _noProgress.CancelAfter(Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Each newly read key restarts the time limit, because a long run has many keys.</summary>

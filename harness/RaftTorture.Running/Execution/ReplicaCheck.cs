@@ -63,6 +63,9 @@ internal sealed class ReplicaCheck(
     /// <summary>The nodes that store no state, according to the target file.</summary>
     public IReadOnlyList<string> Witnesses { get; init; } = [];
 
+    /// <inheritdoc cref="HistorySoFar.Passes"/>
+    public Func<string?, IEnumerable<long>>? Passes { get; init; }
+
     /// <summary>The nodes that must have the state. A node whose files were damaged may be down, and its state may be wrong.</summary>
     private IEnumerable<string> IntactNodes => cluster.Nodes.Except(cluster.DamagedNodes).Except(Witnesses);
 
@@ -93,7 +96,7 @@ internal sealed class ReplicaCheck(
             return;
         (_hasKeys, _canExamineAll) = (true, _canExamineAll || (exam.CanElect && !cluster.InfersLeader));
         await ReadLocallyAsync([.. IntactNodes], [.. exam.ByRisk(keys)], when, Examined, interrupt);
-        await runAsync(exam.ReadReplicas(left, keys, (node, read, all) => Examined(node, $"as the leader, {read} of {all} keys")));
+        await runAsync(exam.ReadReplicas(left, keys, (node, read, all) => Examined(node, $"as the leader, {read} of {all} keys"), Passes));
 
         void Examined(string node, string how)
         {
@@ -117,13 +120,11 @@ internal sealed class ReplicaCheck(
                     $"only the state that clients see was checked: {remedy} 'leader', 'digest' or 'local-read' in a target file");
         }
 
-        // A node that does not vote never leads.
-        var standbys = Math.Max(0, cluster.Nodes.Count - (cluster.Voters ?? cluster.Nodes.Count));
         var coverage = $"examined {string.Join(", and ", _rounds.Select(Coverage))}";
         return _rounds.Max(when => Unexamined(when).Intersect(IntactNodes).Count()) switch
         {
             0 => (Validity.Valid, coverage),
-            var missing when missing <= standbys => (Validity.Valid, $"{coverage}: only {cluster.Voters} nodes can lead"),
+            var missing when missing <= exam.Standbys => (Validity.Valid, $"{coverage}: only {cluster.Voters} nodes can lead"),
             _ when _canExamineAll => (Validity.Unknown, $"{coverage}; the others could not be read, and may have diverged"),
             _ when cluster.InfersLeader => (Validity.Valid, $"{coverage}: {remedy} 'leader', 'digest' or 'local-read' in a target file"),
             _ => (Validity.Valid, $"{coverage}: a run without faults keeps its leader; {remedy} 'digest' or 'local-read' in a target file"),
@@ -206,12 +207,14 @@ internal sealed class ReplicaCheck(
             var start = Stopwatch.GetTimestamp();
             var counts = await Task.WhenAll(Enumerable.Range(0, LocalReadsAtOnce).Select(async lane =>
             {
-                await using IClient local = cluster.OpenLocalClient(node), leader = new FailoverClient(cluster, new ProcessId(lane), node);
+                // All nodes are compared with the clients of one, because each node may answer its own clients from its own state.
+                await using var leader = new FailoverClient(cluster, new ProcessId(lane), nodes[0]);
+                await using var local = cluster.OpenLocalClient(node);
                 var read = 0;
                 for (var i = lane; i < keys.Length && _keyDifference is null && !interrupt.IsCancellationRequested; i += LocalReadsAtOnce)
                 {
-                    var isKnown = agreed.TryGetValue(keys[i], out var known) && known.Equals(await ReadAsync(local, keys[i]));
-                    if ((isKnown ? known : await CompareAsync(local, leader, node, keys[i], when)) is { } value)
+                    var isKnown = agreed.TryGetValue(keys[i], out var known) && known.Equals(await ReadAsync(local, keys[i], interrupt));
+                    if ((isKnown ? known : await CompareAsync(local, leader, node, keys[i], when, interrupt)) is { } value)
                         (agreed[keys[i]], read) = (value, read + 1);
                     if (Stopwatch.GetElapsedTime(start).TotalNanoseconds > exam.ReadBudgetNs)
                         break;
@@ -228,12 +231,14 @@ internal sealed class ReplicaCheck(
     /// A local read may be stale for a moment. Only a difference that lasts as long as a node may take to catch up counts.
     /// </summary>
     /// <returns>The value that clients read; null if the leader or the node did not respond.</returns>
-    private async Task<Value?> CompareAsync(IClient local, IClient leader, string node, string key, string when)
+    private async Task<Value?> CompareAsync(
+        IClient local, IClient leader, string node, string key, string when, CancellationToken interrupt)
     {
-        for (var start = Stopwatch.GetTimestamp(); ; await Task.Delay(RetryInterval))
+        var start = Stopwatch.GetTimestamp();
+        for (; !interrupt.IsCancellationRequested; await Task.Delay(RetryInterval, CancellationToken.None))
         {
             var waited = Stopwatch.GetElapsedTime(start);
-            var (expected, found) = (await ReadAsync(leader, key), await ReadAsync(local, key));
+            var (expected, found) = (await ReadAsync(leader, key, interrupt), await ReadAsync(local, key, interrupt));
             if (expected is not null && expected.Equals(found))
                 return expected;
             if (waited < (expected is null || found is null ? limit / 10 : limit))
@@ -243,11 +248,14 @@ internal sealed class ReplicaCheck(
             _keyDifference ??= new(key, $"{node} has {Shown(found)} in key {key} {when}, while clients read {Shown(expected)}");
             return expected;
         }
+
+        return null;
     }
 
-    private async Task<Value?> ReadAsync(IClient client, string key)
+    private async Task<Value?> ReadAsync(IClient client, string key, CancellationToken interrupt)
     {
-        using var deadline = new CancellationTokenSource(limit);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
+        deadline.CancelAfter(limit);
         try
         {
             return (await client.InvokeAsync(workload.Read(key), deadline.Token).WaitAsync(deadline.Token) as Completion.Ok)?.Value;

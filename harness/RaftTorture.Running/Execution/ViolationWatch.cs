@@ -12,36 +12,27 @@ internal sealed class ViolationWatch : IAsyncDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
-    private readonly IStreamingChecker _checker;
+    private readonly IStreamingChecker? _checker;
+    private readonly bool _allowsStaleReads;
     private readonly int _operationsPerKey;
     private readonly Channel<HistoryEvent> _events = Channel.CreateUnbounded<HistoryEvent>(new UnboundedChannelOptions { SingleReader = true });
     private readonly Dictionary<string, int> _invokedOf = [];
     private readonly CancellationTokenSource _found = new();
     private readonly Task _watching;
 
-    private ViolationWatch(IStreamingChecker checker, int operationsPerKey)
+    public ViolationWatch(Plan plan, Workload workload, bool allowsStaleReads)
     {
-        _checker = checker;
-        _operationsPerKey = operationsPerKey;
+        _checker = workload.Streaming?.Invoke();
+        _allowsStaleReads = allowsStaleReads;
+        _operationsPerKey = plan.OperationsPerKey;
         _watching = Task.Run(WatchAsync);
-    }
-
-    /// <returns>Null if the plan does not stop at a violation.</returns>
-    /// <exception cref="PlanException">The workload has no streaming checker.</exception>
-    public static ViolationWatch? Of(Plan plan, Workload workload)
-    {
-        if (!plan.StopAtViolation)
-            return null;
-        var create = workload.Streaming
-            ?? throw new PlanException($"the {workload.Name} workload cannot be checked while it runs: leave out --stop-at-violation");
-        return new ViolationWatch(create(), plan.OperationsPerKey);
     }
 
     /// <summary>Cancelled when a violation is certain.</summary>
     public CancellationToken Found => _found.Token;
 
-    /// <summary>The violation in the history, or null.</summary>
-    public Verdict? Violation { get; private set; }
+    /// <summary>The violation in the history that stopped the run, or null.</summary>
+    public Verdict? Violation => Finding?.Checker == StreamingCheckers.VerdictName ? Finding : null;
 
     /// <summary>The failure that stopped the run, or null.</summary>
     public Verdict? Finding { get; private set; }
@@ -49,7 +40,7 @@ internal sealed class ViolationWatch : IAsyncDisposable
     /// <summary>Queues the next event. Events after the end are ignored.</summary>
     public void Recorded(HistoryEvent e) => _events.Writer.TryWrite(e);
 
-    /// <summary>Polls for findings outside the history, and stops the run at the first one.</summary>
+    /// <summary>Polls for the findings that no streaming checker reports, and stops the run at the first one.</summary>
     /// <param name="finding">Returns null while there is none.</param>
     /// <param name="end">Ends the polls.</param>
     public async Task PollAsync(Func<Verdict?> finding, CancellationToken end)
@@ -69,11 +60,10 @@ internal sealed class ViolationWatch : IAsyncDisposable
     }
 
     /// <summary>Checks the remaining events and ends.</summary>
-    public async Task<Verdict?> EndAsync()
+    public Task EndAsync()
     {
         _events.Writer.TryComplete();
-        await _watching;
-        return Violation;
+        return _watching;
     }
 
     public async ValueTask DisposeAsync()
@@ -87,9 +77,8 @@ internal sealed class ViolationWatch : IAsyncDisposable
     {
         await foreach (var e in _events.Reader.ReadAllAsync())
         {
-            if (_checker.Observe(e) is { } violation)
+            if (_checker?.Observe(_allowsStaleReads ? StaleReadPromise.WithoutResult(e) : e) is { } violation)
             {
-                Violation = violation;
                 _events.Writer.TryComplete();
                 await StopAsync(violation);
                 return;
@@ -112,6 +101,6 @@ internal sealed class ViolationWatch : IAsyncDisposable
         }
 
         _invokedOf.Remove(key);
-        _checker.Retire(key);
+        _checker?.Retire(key);
     }
 }

@@ -263,6 +263,8 @@ public sealed partial class RunDirectory
         });
     }
 
+    internal IEnumerable<LockstepMove> ReadMoves() => JsonLines.Read<LockstepMove>(Moves, _ => { });
+
     internal void WriteMoves(IEnumerable<LockstepMove> moves) =>
         TryWrite(Moves, moves.Select(move => $"{JsonSerializer.Serialize(move, RunJson.Line)}\n"));
 

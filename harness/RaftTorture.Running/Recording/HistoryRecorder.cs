@@ -65,6 +65,9 @@ public sealed class HistoryRecorder : IAsyncDisposable
         }
     }
 
+    /// <summary>Records an event with the next index and the current time.</summary>
+    internal void Record(HistoryEvent e) => Record(position => e with { Index = position.Index, TimeNs = position.TimeNs });
+
     /// <summary>All events so far, in order.</summary>
     public ImmutableArray<HistoryEvent> Snapshot()
     {

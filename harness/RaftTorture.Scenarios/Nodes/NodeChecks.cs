@@ -34,6 +34,9 @@ public sealed record NodeChecks
     /// <summary>The nodes that vote but store no state.</summary>
     public ImmutableArray<string> Witnesses { get; init; } = [];
 
+    /// <summary>Whether the system promises only that reads are fresh once it is healthy and idle.</summary>
+    public bool AllowsStaleReads { get; init; }
+
     /// <summary>Whether lockstep keeps the wall clocks of the nodes together, for a system that compares them.</summary>
     public bool SynchronizesWallClocks { get; init; }
 

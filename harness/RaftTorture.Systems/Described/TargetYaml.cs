@@ -25,6 +25,7 @@ internal static class TargetYaml
         "proto", "proto-path", Functions.Delete, "detects-duplicates",
         "user", "data", "compose", "peer-separator", "max-value-bytes", "status-checks", "expected", "fail-on", "wall-clocks",
         "disk-size-mib", "witnesses", "operations", "liveness-seconds", "stdin", "key-ttl-seconds", "max-clock-jump-seconds",
+        "stale-reads",
     ];
 
     /// <summary>xfs needs 300 MiB, and formatting a terabyte takes too long for a test.</summary>
@@ -248,6 +249,7 @@ internal static class TargetYaml
                 : fields.Texts("fail-on"),
             Operations = OperationsOf(fields.Fields("operations")?.Only("stop-signal", "stop-timeout-seconds", "downgrade")),
             Witnesses = fields.Texts("witnesses"),
+            AllowsStaleReads = AllowsStaleReads(fields),
             SynchronizesWallClocks = fields.Choice("wall-clocks", "independent", "synchronized") == "synchronized",
             KeyTtlSeconds = fields.Number("key-ttl-seconds") is < 1
                 ? throw fields.Refusal("key-ttl-seconds", "must be at least 1")
@@ -260,6 +262,18 @@ internal static class TargetYaml
             Ignore = PatternsOf(patterns, "ignore"),
             Bounds = (bounds?.Names ?? []).ToImmutableSortedDictionary(name => name, name => bounds!.Number(name)!.Value),
         };
+    }
+
+    /// <summary>The field is a boolean, or compares the value of an option, whose placeholder is filled in by now.</summary>
+    private static bool AllowsStaleReads(YamlFieldReader fields)
+    {
+        if (fields.Find("stale-reads") is not YamlMappingNode)
+            return fields.Boolean("stale-reads") ?? false;
+        var condition = fields.Fields("stale-reads")!.Only("when", "is");
+        var value = condition.Demand("when");
+        return condition.Has("is")
+            ? condition.Texts("is").Contains(value)
+            : throw condition.Refusal("stale-reads needs an 'is': the values of 'when' with which reads may be stale");
     }
 
     private static OperationSettings OperationsOf(YamlFieldReader? fields) => new()

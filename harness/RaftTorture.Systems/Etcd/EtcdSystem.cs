@@ -34,6 +34,7 @@ internal sealed class EtcdSystem(SystemContext setting, string program) : IOpera
         new("etcd", "etcd", "apt-get install etcd-server", (setting, program) => new EtcdSystem(setting, program))
         {
             Options = [Reads, Lease],
+            Checks = plan => new() { AllowsStaleReads = Reads.In(plan) == Serializable },
         };
 
     public string Name => "etcd";

@@ -53,7 +53,7 @@ internal sealed class RedisSentinelSystem(SystemContext setting, string program)
             Options = [Writes],
 
             // The role comes from the server and the epoch from its sentinel, so an old master shows the new epoch until it is demoted.
-            Checks = new() { Skipped = [StatusVerdict.OneLeader, StatusVerdict.RisingTerms] },
+            Checks = _ => new() { Skipped = [StatusVerdict.OneLeader, StatusVerdict.RisingTerms] },
         };
 
     public string Name => "redis";

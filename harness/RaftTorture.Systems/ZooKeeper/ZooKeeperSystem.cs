@@ -32,6 +32,7 @@ internal sealed partial class ZooKeeperSystem(SystemContext setting, string prog
         new("zookeeper", $"{Jars}/zookeeper.jar", "apt-get install zookeeper", (setting, program) => new ZooKeeperSystem(setting, program))
         {
             Options = [Reads],
+            Checks = plan => new() { AllowsStaleReads = Reads.In(plan) == "local" },
             VersionCommand = program => ["java", "-cp", ClassPathOf(program), "org.apache.zookeeper.version.VersionInfoMain"],
         };
 

@@ -22,6 +22,7 @@ after-start:
 client: [/usr/bin/python3, -S, "{here}/bucket.py", "{ip}", "{port.client}", "{option:reads=leader|confirmed}",
   "{port.monitor}", "{node}"]
 workloads: [register, log]
+stale-reads: {when: "{option:reads=leader|confirmed}", is: leader}
 delete: client
 # The role and the term are those of the stream's Raft group. The cluster's own leader may be another node.
 # They come from /raftz, which exists from version 2.10.17 on. Earlier versions report only the leader, in /jsz.

@@ -1,4 +1,5 @@
-# A small Raft in tiny_raft.py, which needs only Python 3. With --node-arg=--reads --node-arg=local it serves stale reads.
+# A small Raft in tiny_raft.py, which needs only Python 3. With --node-arg=--reads --node-arg=local it serves stale reads,
+# which are findings unless you add `stale-reads: true`.
 # With --trace its nodes also record what they do, which is checked against the guarantees of Raft.
 install: apt-get install python3
 command: [python3, "{here}/tiny_raft.py", --name, "{node}", --listen, "{ip}:{port.client}", --data, "{data}", --peers, "{others}"]

@@ -114,6 +114,7 @@ public sealed class TargetYamlTests
     [TestCase("client: status\nleader: client\ndelete: client", "line 9: delete must be a request too")]
     [TestCase("operator: {transfer: {signal: SIGINT}}", "line 7: signal is only for 'remove'")]
     [TestCase("operator: {remove: {signal: SIGKILL}}", "line 7: signal must be one of")]
+    [TestCase("stale-reads: sometimes", "line 7: stale-reads must be one of true, false, not sometimes")]
     [TestCase("key-ttl-seconds: 0", "line 7: key-ttl-seconds must be at least 1")]
     [TestCase("wall-clocks: same", "line 7: wall-clocks")]
     [TestCase("liveness-seconds: 0", "line 7: liveness-seconds")]

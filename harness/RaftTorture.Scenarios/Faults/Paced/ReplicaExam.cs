@@ -18,6 +18,11 @@ public sealed class ReplicaExam
     /// <summary>No node is retried after this many liveness limits, so that a slow or broken system cannot hold up its verdict.</summary>
     private const int RetryLimits = 3;
 
+    /// <summary>An attempt before the others, which finds the voters: a transfer to a standby fails far sooner than an election.</summary>
+    private const int OnlyTransfers = -1;
+
+    /// <summary>The nodes that were read as the leader.</summary>
+    private readonly HashSet<string> _voters = [];
     private readonly Scene _scene;
     private readonly SeededRandom _random;
     private readonly bool _mayCrash;
@@ -34,6 +39,9 @@ public sealed class ReplicaExam
     /// <summary>Whether each node is made the leader in turn. That needs faults, so a run without any does not do it.</summary>
     public bool CanElect => _scene.ReportsLeader && !NemesisCatalog.Kinds(_scene.Plan).IsEmpty;
 
+    /// <summary>How many nodes do not vote.</summary>
+    public int Standbys => Math.Max(0, _scene.Plan.Nodes.Length - (_scene.Traits.Voters ?? int.MaxValue));
+
     /// <summary>
     /// Crashes all nodes at once and leaves them down. It uses a power cut if the run has them, otherwise a kill, and does nothing if the
     /// run has neither.
@@ -48,11 +56,14 @@ public sealed class ReplicaExam
     /// <param name="examined">
     /// Called for each node that responded, with its name, the number of keys that it returned, and the number of all keys.
     /// </param>
-    public IGenerator<Fault> ReadReplicas(IReadOnlyList<string> nodes, IReadOnlyList<string> keys, Action<string, int, int> examined)
+    /// <param name="passes">For a node, the time to wait before each pass over its keys; null for one pass.</param>
+    public IGenerator<Fault> ReadReplicas(
+        IReadOnlyList<string> nodes, IReadOnlyList<string> keys, Action<string, int, int> examined,
+        Func<string?, IEnumerable<long>>? passes = null)
     {
         _scene.IsLoadOver = true;
         _scene.EndScript();
-        return new Script(_scene, ReadMoves([.. nodes], [.. ContendedKeys(keys)], examined));
+        return new Script(_scene, ReadMoves([.. nodes], [.. ContendedKeys(keys)], examined, passes ?? (_ => [0])));
     }
 
     /// <summary>
@@ -71,23 +82,26 @@ public sealed class ReplicaExam
             yield return new Fault.Kill(_scene.Up);
     }
 
-    private IEnumerable<Move> ReadMoves(List<string> left, IReadOnlyList<string> keys, Action<string, int, int> examined)
+    private IEnumerable<Move> ReadMoves(
+        List<string> left, IReadOnlyList<string> keys, Action<string, int, int> examined, Func<string?, IEnumerable<long>> passes)
     {
         _scene.Absence = null;
         _scene.Begin(Examination, _random.Fork(Examination));
+        var audits = new SortedDictionary<string, Audit>(StringComparer.Ordinal);
         if (left.Count == 0 || !_scene.ReportsLeader)
         {
-            yield return _scene.Read(new Audit(null, 0, keys), ReadBudgetNs);
+            yield return new Move.Call(Read(leader: null));
             yield break;
         }
 
-        var audits = new SortedDictionary<string, Audit>(StringComparer.Ordinal);
-
         // The last leader stays cut off until the next election. It is behind by then, so it cannot win.
         var retriesEndNs = _scene.NowNs + (long)(RetryLimits * _scene.Plan.LivenessSeconds * 1e9);
-        foreach (var (attempt, wanted) in Enumerable.Range(0, Attempts).SelectMany(n => left.Select(node => (n, node))).ToArray())
+        string[] order = Standbys == 0 ? [.. left] : [.. left.OrderByDescending(_voters.Contains)];
+        var firstAttempt = Standbys > 0 && _scene.Has(FaultKind.Transfer) ? OnlyTransfers : 0;
+        var attempts = Enumerable.Range(firstAttempt, Attempts - firstAttempt).SelectMany(attempt => order.Select(node => (attempt, node)));
+        foreach (var (attempt, wanted) in attempts)
         {
-            if (attempt > 0 && _scene.NowNs > retriesEndNs)
+            if (IsComplete() || (attempt > 0 && _scene.NowNs > retriesEndNs))
                 yield break;
             if (!left.Contains(wanted))
                 continue;
@@ -100,20 +114,31 @@ public sealed class ReplicaExam
             }
 
             if (_scene.LeaderAmong(left) is { } first)
-                yield return new Move.Call(ReadLeader(first));
-            if (left.Contains(wanted) && CanElect)
-                yield return UsesPauses(attempt) ? new Move.Call(ElectByPauses(wanted, attempt)) : _scene.Elect(wanted);
+                yield return new Move.Call(Read(first));
+            if (left.Contains(wanted) && CanElect && !IsComplete())
+                yield return Elect(wanted, attempt);
             if (_scene.LeaderAmong(left) is { } elected)
-                yield return new Move.Call(ReadLeader(elected));
+                yield return new Move.Call(Read(elected));
         }
 
-        IEnumerable<Move> ReadLeader(string leader)
+        // A node that does not vote cannot win, and each attempt to elect it would last until its timeout.
+        bool IsComplete() => audits.Count > 0 && left.Count <= Standbys && !left.Exists(audits.ContainsKey);
+
+        IEnumerable<Move> Read(string? leader)
         {
-            var audit = new Audit(leader, 0, keys);
-            yield return _scene.Read(audit, ReadBudgetNs);
-            if (audit.Read == 0 || !left.Remove(leader) || !audits.TryAdd(leader, audit))
+            Audit? audit = null;
+            foreach (var waitNs in passes(leader))
+            {
+                yield return new Move.Wait(() => false, waitNs);
+                yield return _scene.Read(audit = new Audit(leader, 0, keys), ReadBudgetNs);
+                if (audit.Read == 0)
+                    yield break;
+            }
+
+            if (leader is null || !left.Remove(leader) || !audits.TryAdd(leader, audit!))
                 yield break;
-            examined(leader, audit.Read, audit.Total);
+            _voters.Add(leader);
+            examined(leader, audit!.Read, audit.Total);
 
             // An indeterminate write may take effect late, so a difference is a violation only if the earlier node returns the same value
             // again.
@@ -121,6 +146,11 @@ public sealed class ReplicaExam
                 left.AddRange([.. audits.Where(earlier => earlier.Value.DiffersFrom(audit)).Select(earlier => earlier.Key).Except(left)]);
         }
     }
+
+    private Move Elect(string node, int attempt) =>
+        attempt == OnlyTransfers ? _scene.TransferTo(node)
+        : UsesPauses(attempt) ? new Move.Call(ElectByPauses(node, attempt))
+        : _scene.Elect(node);
 
     /// <summary>
     /// Whether this attempt elects a node by pausing the others. Transfers and partitions come first, but pauses alternate with them,

@@ -98,6 +98,9 @@ internal sealed partial class Scene
     /// </summary>
     public Move Elect(string node) => new Move.Call(ElectMoves(node));
 
+    /// <summary>Asks the leader to transfer its leadership to a node, and waits for that.</summary>
+    public Move TransferTo(string node) => new Move.Call([new Fault.Transfer(node), AwaitLeader([node], 1)]);
+
     /// <summary>Runs a read-back until it is complete, or for the given time after its first response.</summary>
     public Move Read(Audit audit, long budgetNs) => new Move.Call(ReadMoves(audit, budgetNs));
 
@@ -176,11 +179,7 @@ internal sealed partial class Scene
     private IEnumerable<Move> ElectMoves(string node)
     {
         if (Has(FaultKind.Transfer) && LeaderAmong([node]) is null)
-        {
-            yield return new Fault.Transfer(node);
-            yield return AwaitLeader([node], 1);
-        }
-
+            yield return TransferTo(node);
         if (LeaderAmong([node]) is not null || LeaderAmong(Up) is not { } leader || Spare < 1)
             yield break;
         load.IsPaused = true;

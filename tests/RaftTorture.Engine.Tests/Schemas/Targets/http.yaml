@@ -82,6 +82,7 @@ stdin: empty
 operations: {stop-signal: SIGINT, stop-timeout-seconds: 30, downgrade: true}
 wall-clocks: synchronized
 key-ttl-seconds: 86400
+stale-reads: {when: "{option:reads=log|local}", is: local}
 max-clock-jump-seconds: 1800
 disk-size-mib: 1024
 liveness-seconds: 60

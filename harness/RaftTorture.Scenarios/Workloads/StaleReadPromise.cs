@@ -1,0 +1,163 @@
+using System.Collections.Immutable;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Checking.Histories;
+using RaftTorture.Checking.Results;
+
+namespace RaftTorture.Scenarios.Workloads;
+
+/// <summary>
+/// The promise of a system whose reads may be stale: a read returns a value that was written, and once writes have ended and the cluster
+/// is healthy, every node returns the latest values within the liveness limit.
+/// </summary>
+/// <remarks>
+/// A test repeats its last reads until they are fresh or that limit is over, and then marks them in the history as <em>settled</em>. The
+/// workload's own checker gets the history without the results of the other reads that staleness can explain.
+/// </remarks>
+internal static class StaleReadPromise
+{
+    public const string Advice = "if reads may be stale by design, add 'stale-reads: true' to the target file";
+
+    /// <summary>What a test of fresh reads lacks, worded to follow "needs".</summary>
+    public const string Prerequisite = "fresh reads, which this system does not promise ('stale-reads')";
+
+    /// <summary>The function of the event that marks reads as settled.</summary>
+    private const string Settled = "settled";
+
+    private const long FirstWaitNs = 100_000_000;
+
+    /// <summary>The rules of Raft that only keep reads fresh.</summary>
+    public static ImmutableArray<string> WaivedRules { get; } = ["first-read", "deposed-read", "read-quorum"];
+
+    public static bool HasSettledReads(IEnumerable<HistoryEvent> history) => history.Any(IsMark);
+
+    /// <summary>Yields the time to wait before each pass over the keys. It marks the last pass as settled.</summary>
+    /// <param name="node">The node whose responses count; null for all.</param>
+    /// <param name="check">The workload's checker.</param>
+    /// <param name="record">Adds an event to the history, and sets its index and time.</param>
+    public static IEnumerable<long> Passes(
+        string? node, long limitNs, Func<IReadOnlyList<HistoryEvent>> history, Func<IReadOnlyList<HistoryEvent>, Verdict> check,
+        Action<HistoryEvent> record)
+    {
+        var (waitNs, waitedNs) = (0L, 0L);
+        while (true)
+        {
+            var firstIndex = history().Count;
+            yield return waitNs;
+            waitedNs += waitNs;
+            var events = history();
+            var mark = new HistoryEvent
+            {
+                Index = events.Count,
+                TimeNs = 0,
+                Process = ProcessId.Nemesis,
+                Type = EventType.Info,
+                F = Settled,
+                Node = node,
+                Value = Value.Of(firstIndex),
+            };
+            var violations = CountViolations([.. events, mark]);
+            if (waitedNs >= limitNs || violations == 0 || violations <= CountViolations(events))
+            {
+                record(mark);
+                yield break;
+            }
+
+            waitNs = Math.Min(Math.Max(FirstWaitNs, waitedNs), limitNs - waitedNs);
+        }
+
+        int CountViolations(IReadOnlyList<HistoryEvent> events)
+        {
+            var verdict = check(Excuse(events));
+            return verdict.Validity == Validity.Invalid ? Math.Max(1, verdict.Violations().Count()) : 0;
+        }
+    }
+
+    /// <summary>Turns each read that staleness can explain into one without a result. A rejected compare-and-set is a read too.</summary>
+    public static IReadOnlyList<HistoryEvent> Excuse(IReadOnlyList<HistoryEvent> history)
+    {
+        var calls = Pairing.Pair(history);
+        var marks = history.Where(IsMark).ToList();
+        var changes = calls.Where(call => call.Outcome != EventType.Fail && !IsRead(call.Invocation))
+            .SelectMany(Changes).ToLookup(change => change.Key);
+        var firstWrites = changes.SelectMany(key => key).DistinctBy(change => (change.Key, change.Value))
+            .ToDictionary(change => (change.Key, change.Value), change => change.InvokedAt);
+        var excused = calls.Where(call => call.Completion is { } end && ShowsValue(end) && !IsSettled(call) && MayBeStale(call))
+            .Select(call => call.Completion!.Index).ToHashSet();
+        return [.. history.Select(e => excused.Contains(e.Index) ? WithoutResult(e) : e)];
+
+        bool IsSettled(Call call) => call.IsOk && marks.Exists(mark => mark.Index > call.Completion!.Index
+            && call.Invocation.Index >= ((Value.Number)mark.Value).Content
+            && (mark.Node is null || mark.Node == call.Completion.Node));
+
+        bool MayBeStale(Call read)
+        {
+            var seen = ValuesIn(read.Completion!).ToList();
+
+            // The only value that a key ever had is not stale. If it vanishes later, the read has shown a write that was not committed.
+            var isOnlyValue = seen is [var only] && changes[only.Key].Take(2).ToList() is [{ Value: not null }];
+            return !isOnlyValue && seen.TrueForAll(each => WasWritten(each.Key, each.Value) || WasWritten(each.Key, null));
+
+            bool WasWritten(string? key, Value? value) => firstWrites.TryGetValue((key, value), out var at) && at < read.CompletedAt;
+        }
+    }
+
+    /// <summary>Removes the result of any read, for a check that cannot wait for the outcomes of the writes.</summary>
+    public static HistoryEvent WithoutResult(HistoryEvent e) =>
+        ShowsValue(e) ? e with { Type = EventType.Fail, Error = "the result may be stale", Observed = null } : e;
+
+    /// <summary>Restates the verdict on an excused history. An old value in it is one that has lasted, so the write is lost.</summary>
+    public static Verdict Restate(Verdict verdict, IReadOnlyList<HistoryEvent> history)
+    {
+        if (verdict.Validity != Validity.Valid)
+            return AsLoss(verdict);
+        var isUntested = history.Any(ShowsValue) && !HasSettledReads(history);
+        return verdict with
+        {
+            Summary = $"{verdict.Summary}, apart from reads that may be stale",
+            WhyUntested = isUntested ? "reads may be stale, and the keys were not read back from a healthy cluster" : verdict.WhyUntested,
+        };
+    }
+
+    private static Verdict AsLoss(Verdict verdict) => verdict with
+    {
+        Parts = [.. verdict.Parts.Select(AsLoss)],
+        Violation = verdict.Violation is { Class: ViolationClass.StaleRead } old
+            ? old with
+            {
+                Class = ViolationClass.LostWrite,
+                Sentence = $"{old.Sentence}; reads may be stale, but this one still was after the liveness limit",
+            }
+            : verdict.Violation,
+    };
+
+    private static bool IsMark(HistoryEvent e) => e is { Process.IsNemesis: true, F: Settled, Value: Value.Number };
+
+    private static bool IsRead(HistoryEvent e) => e.F is Functions.Read or Functions.Txn && !new Operation(e.F, "", e.Value).IsWrite;
+
+    private static bool ShowsValue(HistoryEvent e) => (e.Type == EventType.Ok && IsRead(e)) || e.Error == HistoryEvent.CasMiss;
+
+    /// <summary>The values, or the elements of lists, that a read has returned.</summary>
+    private static IEnumerable<(string? Key, Value Value)> ValuesIn(HistoryEvent completion)
+    {
+        IEnumerable<(string? Key, Value Value)> results = completion.F switch
+        {
+            Functions.Txn => MicroOperation.In(completion.Value).Select(part => ((string?)part.Key, part.Value)),
+            Functions.Cas => [(completion.Key, completion.Observed ?? Value.Absent)],
+            _ => [(completion.Key, completion.Value)],
+        };
+        return from result in results
+               from value in result.Value is Value.Items list ? list.Content : [result.Value]
+               where value is not Value.Nil
+               select (result.Key, value);
+    }
+
+    /// <summary>What a call writes. The value is null if the system computes it, as in a counter, and then explains any result.</summary>
+    private static IEnumerable<(string? Key, Value? Value, int InvokedAt)> Changes(Call call) => call switch
+    {
+        { F: Functions.Write or Functions.Append or Functions.Add } => [(call.Key, call.Argument, call.InvokedAt)],
+        { F: Functions.Cas, Argument: Value.Items { Content: [_, var next] } } => [(call.Key, next, call.InvokedAt)],
+        { F: Functions.Txn } => MicroOperation.In(call.Argument).Where(part => part.F != MicroOperation.Read)
+            .Select(part => ((string?)part.Key, (Value?)part.Value, call.InvokedAt)),
+        _ => [(call.Key, null, call.InvokedAt)],
+    };
+}
