@@ -101,6 +101,10 @@ public sealed record CaseResult(int Case, Validity Validity)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? Trouble { get; init; }
 
+    /// <summary>The <see cref="RunRecord.SystemVersion"/> that it has tested; null if that is not known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? SystemVersion { get; init; }
+
     /// <summary>The cluster size of a real-time test.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int? Nodes { get; init; }

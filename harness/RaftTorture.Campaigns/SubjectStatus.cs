@@ -48,6 +48,10 @@ public sealed record SubjectStatus(string Name, Validity Validity, string Why)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyDictionary<string, ClassState>? Classes { get; init; }
 
+    /// <summary>The kinds of faults in the activity's failed tests, whose classes count as covered too; null if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? FailedFaults { get; init; }
+
     /// <summary>The result of each of the activity's tests of known bugs, by id; null if there is none.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -152,6 +152,7 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
             Coverage = classes is not null ? ClassCoverage.Count(classes.Values)
                 : same.Select(item => item.Coverage).Where(each => each?.All > 0).MinBy(each => each!.Open),
             Classes = classes,
+            FailedFaults = [.. same.SelectMany(item => item.FailedFaults ?? []).Distinct()],
             KnownBugs = MergeStates(same.Select(item => item.KnownBugs)),
             Counted = same.Select(item => item.Counted).LastOrDefault(steps => steps is not null),
             LackedTime = same.All(item => item.LackedTime),

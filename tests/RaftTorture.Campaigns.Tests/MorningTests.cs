@@ -2,7 +2,6 @@ using System.Xml.Linq;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Lockstep;
-using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Campaigns;
 
 namespace RaftTorture.Campaigns.Tests;
@@ -78,25 +77,26 @@ public class MorningTests : ValidationFixture
     }
 
     [Test]
-    public async Task The_picture_tells_passed_earlier_failed_and_untested_apart_and_each_cell_leads_to_a_place_on_the_page()
+    public async Task The_headline_of_a_crash_keeps_both_ends_of_its_error_and_does_not_repeat_it_as_an_id()
     {
-        var classes = new Dictionary<string, ClassState>
-        {
-            ["crash 1"] = ClassState.Covered,
-            ["stall 1"] = ClassState.Earlier,
-            ["compaction 1"] = ClassState.Open,
-        };
-        var failure = Seen("lost") with { Where = $"{Hit.Name}: lost at message 1" };
-        var outcome = await PlayAsync(each => each.Method != Method.Fuzz ? null
-            : Found(each, failure) with { Subjects = [Hit with { Classes = classes }] });
+        const string start = "A node failed to restart in backend.newBackend after a torn write and a snapshot installation "
+            + "(a clean power cut is not enough): panic: failed to open database";
+        var title = $"{start}: {string.Concat(Enumerable.Repeat("while reading a page: ", 30))}invalid checksum";
 
-        var cells = new CoveragePicture(new(outcome, new())).CellsOf(outcome.Coverage.Activities[0]);
+        var news = await NightAsync("a", Seen("no-restart-panic-failed-to-open-database") with { Title = title });
 
-        Assert.That(
-            cells.Select(cell => $"{cell.Key} {cell.Value.State}"),
-            Is.EquivalentTo(["crash Passed", "stall Earlier", "compaction Untested", "message-loss Failed", "any Failed"]));
-        Assert.That(
-            cells.Values.Select(cell => $"id=\"{cell.Link[1..]}\""), Has.All.Matches<string>(FileOf(outcome, "report.html").Contains));
+        Assert.That(news.Changes[0].Text, Does.StartWith(start).And.EndWith("invalid checksum").And.Length.LessThan(title.Length / 2));
+    }
+
+    [TestCase("etcd 3.4.23", "etcd 3.4.23")]
+    [TestCase(null, "build 7")]
+    public async Task The_page_and_the_summary_name_the_tested_version_or_else_the_build(string? version, string expected)
+    {
+        Campaign = Campaign with { Build = "7" };
+
+        var outcome = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, Held) with { SystemVersion = version } : null);
+
+        Assert.That(new[] { FileOf(outcome, "report.html"), FileOf(outcome, "summary.md") }, Has.All.Contain(expected));
     }
 
     [TestCase(true, "sudo env \"PATH=$PATH\" ")]

@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using System.Text.RegularExpressions;
 using RaftTorture.Campaigns;
 using RaftTorture.Cli.Serving;
 using RaftTorture.Engine.Campaigns;
@@ -28,7 +29,9 @@ public class ServeTests
         AddRun("broken", "20260102T000000.000Z", "invalid", "read of </td><script>alert(1)</script> is stale");
         AddRun(Hostile, "20260103T000000.000Z", "unknown", "");
         var campaign = Directory.CreateDirectory(InStore("nightly/20251231T000000.000Z")).FullName;
-        File.WriteAllText(Path.Combine(campaign, "campaign.json"), "{}");
+        File.WriteAllText(Path.Combine(campaign, "campaign.json"), "{\n  \"plan\": {\n    \"firstSeed\": 4711,\n");
+        var findings = Directory.CreateDirectory(InStore("broken/20260102T000000.000Z/findings")).FullName;
+        File.WriteAllText(Path.Combine(findings, "lost-write.md"), "# Acknowledged write\\_1 lost\n");
         File.WriteAllText(Path.Combine(campaign, "findings.json"), """[{"system":"raft","signature":"<script>","stage":"back","firstSeen":"2025-12-01T00:00:00Z","lastSeen":"2025-12-31T00:00:00Z","campaigns":3}]""");
         File.CreateSymbolicLink(InStore("sound/out"), _folder.FullName);
         File.CreateSymbolicLink(InStore("sound/latest"), "20260101T000000.000Z");
@@ -52,6 +55,29 @@ public class ServeTests
 
         Assert.That(all.IndexOf("20260102T", StringComparison.Ordinal), Is.LessThan(all.IndexOf("20260101T", StringComparison.Ordinal)).And.Positive);
         Assert.That(invalid, Does.Contain("1 of 4 runs").And.Contain("✗ invalid").And.Not.Contain("20260101T"));
+    }
+
+    [TestCase("lost-write", "broken")]
+    [TestCase("write_1 lost", "broken")]
+    [TestCase("seed 4711", "nightly")]
+    [TestCase("<script>alert(3)", null)]
+    public async Task The_search_finds_the_ids_and_titles_of_findings_and_the_seed_of_a_campaign(string text, string? name)
+    {
+        var page = await _http.GetStringAsync($"/?text={Uri.EscapeDataString(text)}");
+
+        Assert.That(Regex.Matches(page, "/zip/([a-z]+)/").Select(link => link.Groups[1].Value).SingleOrDefault(), Is.EqualTo(name));
+    }
+
+    [Test]
+    public async Task A_run_without_a_report_links_to_its_files_and_a_missing_file_is_explained()
+    {
+        const string report = "/files/sound/20260101T000000.000Z/report.html";
+
+        using var missing = await _http.GetAsync(report);
+
+        Assert.That(await _http.GetStringAsync("/"), Does.Not.Contain(report));
+        Assert.That(missing.StatusCode, Is.EqualTo(HttpStatusCode.NotFound));
+        Assert.That(await missing.Content.ReadAsStringAsync(), Does.Contain("href=\"/\""));
     }
 
     [Test]

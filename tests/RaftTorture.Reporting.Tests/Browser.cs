@@ -41,6 +41,12 @@ internal sealed class Browser : IAsyncDisposable
     {
         var file = Path.Combine(_pages.FullName, $"{Guid.NewGuid():n}.html");
         await File.WriteAllTextAsync(file, html);
+        return await OpenFileAsync(file, width, colours, firstOfAll);
+    }
+
+    /// <inheritdoc cref="OpenAsync"/>
+    public async Task<OpenPage> OpenFileAsync(string file, int width, ColorScheme colours = ColorScheme.Light, string? firstOfAll = null)
+    {
         var page = await _browser.NewPageAsync(new() { ViewportSize = new() { Width = width, Height = 900 }, ColorScheme = colours, ReducedMotion = ReducedMotion.Reduce });
         var opened = new OpenPage(page);
         if (firstOfAll is not null)
@@ -54,6 +60,32 @@ internal sealed class Browser : IAsyncDisposable
         await _browser.DisposeAsync();
         _driver.Dispose();
         _pages.Delete(recursive: true);
+    }
+}
+
+/// <summary>What a reader does without a mouse.</summary>
+internal static class KeyboardActions
+{
+    private const int MaxTabs = 200;
+
+    public static async Task TabToAsync(this IPage page, string selector)
+    {
+        for (var tabs = 0; tabs < MaxTabs; tabs++)
+        {
+            await page.Keyboard.PressAsync("Tab");
+            if (await page.EvaluateAsync<bool>("selector => document.activeElement.matches(selector)", selector))
+                return;
+        }
+
+        Assert.Fail($"the Tab key does not reach {selector}");
+    }
+
+    /// <summary>Returns the text on the clipboard.</summary>
+    public static async Task<string> PasteAsync(this IPage page)
+    {
+        await page.EvaluateAsync("document.body.append(document.createElement('textarea'))");
+        await page.Locator("textarea").PressAsync("ControlOrMeta+V");
+        return await page.Locator("textarea").InputValueAsync();
     }
 }
 

@@ -16,6 +16,14 @@ public class LoggedErrorTests
     public void A_logged_error_is_stripped_of_its_timestamp_process_id_directory_and_JSON_wrapper(string line, string message) =>
         Assert.That(LoggedError.MessageOf(line), Is.EqualTo(message));
 
+    [TestCase("""{"level":"warn","ts":"2030","caller":"a/b.go:1","peer":"n2","msg":"lost","term":3}""", "warn lost peer=\"n2\" term=3")]
+    [TestCase("""{"timestamp":"2030","level":"INFO","fields":{"message":"voted","for":2}}""", "INFO voted for=2")]
+    [TestCase("""{"msg":"odd","level":"\ud800"}""", "odd")]
+    [TestCase("""{"no":"message"}""", """{"no":"message"}""")]
+    [TestCase("""{"msg":"cut of""", """{"msg":"cut of""")]
+    public void A_quoted_line_of_JSON_begins_with_its_level_and_its_message(string line, string quoted) =>
+        Assert.That(LoggedError.Readable(line), Is.EqualTo(quoted));
+
     [Test]
     public void Crashes_are_told_apart_by_their_error_and_not_by_its_numbers()
     {

@@ -3,7 +3,9 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Reporting.Page;
 using RaftTorture.Reporting.Replay;
+using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Tests.Messages;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Traces;
 using RaftTorture.Simulation.Lessons;
 
@@ -96,6 +98,55 @@ public class ReportInBrowserTests
 
         await Assertions.Expect(open.Page.Locator("[data-part=clock]")).ToHaveTextAsync($"{beganNs / 1e9:0.0000} s");
         Assert.That(open.Complaints, Is.Empty);
+    }
+
+    [Test]
+    public async Task The_replay_marks_the_wrong_answer_and_has_the_keys_after_each_link_to_it()
+    {
+        var run = SyntheticRun.WithStaleRead(SyntheticRun.Of(operations: 50));
+        var startNs = 300_000_000 - run.Verdict.Violations().Single().FirstImpossible.TimeNs;
+        var trace = LessonCatalog.All[0].Play().Select(line => TraceLine.Parse(line)).Concat(ViolationLines.Of(run.Verdict, startNs));
+        var page = (await _browser.OpenAsync(HtmlReport.Render(run, ReplayData.Of(trace, startNs: startNs)))).Page;
+
+        for (var visit = 0; visit < 2; visit++)
+        {
+            await page.GetByText("Replay this moment").PressAsync("Enter");
+            await Assertions.Expect(page.Locator(".request.wrong")).ToContainTextAsync("✗");
+            await page.Keyboard.PressAsync("End");
+            await Assertions.Expect(page.Locator(".request.wrong")).ToHaveCountAsync(0);
+        }
+    }
+
+    [Test]
+    public async Task The_timeline_names_the_fault_of_an_operation_and_keeps_it_in_view_until_a_key_pans()
+    {
+        const string isInView = "openTimeline().then(timeline => timeline.selectedPixel() !== undefined)";
+        var run = SyntheticRun.Of();
+        var kill = run.Receipts.First(receipt => receipt.Kind == FaultKind.Kill);
+        var during = run.History.First(happened => happened is { Type: EventType.Invoke, Process.IsNemesis: false }
+            && happened.TimeNs > kill.EndNs);
+        var page = (await _browser.OpenAsync(HtmlReport.Render(run))).Page;
+        await page.EvaluateAsync($"openTimeline().then(timeline => timeline.select(timeline.operations.find({during.Index})))");
+        await page.Locator("nav a[href='#timeline']").PressAsync("Enter");
+
+        foreach (var key in Enumerable.Repeat("+", 6))
+            await page.Keyboard.PressAsync(key);
+        var afterZoom = await page.EvaluateAsync<bool>(isInView);
+        foreach (var key in Enumerable.Repeat("Shift+ArrowRight", 4))
+            await page.Keyboard.PressAsync(key);
+
+        Assert.That((afterZoom, await page.EvaluateAsync<bool>(isInView)), Is.EqualTo((true, false)));
+        Assert.That(await page.TextContentAsync("#timeline-detail"), Does.Contain($"kill {kill.Description}").And.Not.Contain("partition"));
+    }
+
+    [Test]
+    public async Task The_table_of_a_search_fits_a_phone()
+    {
+        FuzzRow[] rows = [new("install-snapshot/far-behind", FuzzState.Passed, "24 steps, 34 of 101 fault classes covered")];
+        var run = SyntheticRun.Of(operations: 50) with { Verdict = FuzzRow.Compose([], rows, "1 test") };
+        var page = (await _browser.OpenAsync(HtmlReport.Render(run), width: 400)).Page;
+
+        Assert.That((await page.GetByText("24 steps").BoundingBoxAsync())!.Width, Is.InRange(300, 400));
     }
 
     [Test]

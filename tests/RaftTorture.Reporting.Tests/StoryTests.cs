@@ -44,6 +44,16 @@ public class StoryTests
     }
 
     [Test]
+    public void The_diagram_shows_the_message_of_a_log_line_after_a_long_prefix()
+    {
+        var line = $"n1: INFO [{new string('x', 150)}] LOOKING";
+
+        var page = HtmlReport.Render(Trial(At(new(MoveKind.Tick, "n1") { Log = [line] }, 1), Say("Calm.", 1)));
+
+        Assert.That(page, Does.Contain($"<span>{line}</span>"));
+    }
+
+    [Test]
     public void The_diagram_opens_at_the_first_fault() => Assert.That(
         HtmlReport.Render(Trial(Say("Calm.", 1), Say("Fault.", 1) with { IsDecisive = true }, Say("More.", 1) with { IsDecisive = true })),
         Does.Contain("""<li id="decisive"><p><b>2</b> Fault."""));

@@ -39,7 +39,7 @@ public static class ReportCommand
 
     private static int WritePage(CampaignDirectory campaign, TextWriter output)
     {
-        new OutputFolder(campaign.Path).Write(CampaignPage.FileName, campaign.RenderPage(RunConclusion.Shown(campaign.Path)));
+        new OutputFolder(campaign.Path).Write(CampaignPage.FileName, campaign.RenderPage());
         output.WriteLine(campaign.In(CampaignPage.FileName));
         return ExitCode.Valid;
     }

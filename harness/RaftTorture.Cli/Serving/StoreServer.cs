@@ -6,7 +6,6 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using RaftTorture.Campaigns;
-using RaftTorture.Cli.Progress;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Stores;
@@ -27,6 +26,9 @@ public sealed class StoreServer : IAsyncDisposable
         + "script-src 'unsafe-inline' blob:; style-src 'unsafe-inline'; img-src data: blob:; worker-src blob:";
 
     private static readonly string[] Local = ["localhost", "127.0.0.1", "[::1]"];
+
+    private static readonly EnumerationOptions OwnFiles =
+        new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint, IgnoreInaccessible = true };
 
     private readonly WebApplication _web;
     private readonly StoreFiles _files;
@@ -70,13 +72,20 @@ public sealed class StoreServer : IAsyncDisposable
         else if (http.Request.Path == "/")
             await ShowAsync(http, StartPage(FilterOf(http.Request.Query)));
         else if (http.Request.Path.StartsWithSegments("/files", out var file) && PageFromJournal(file.Value!) is { } page)
-            await ShowAsync(http, page);
+            await ShowAsync(http, page, Sandbox);
         else if (http.Request.Path.StartsWithSegments("/files", out file) && _files.Find(file.Value!) is { } found)
             await (Directory.Exists(found) ? ShowAsync(http, FolderPage(file.Value!.Trim('/'), found)) : SendAsync(http, found));
         else if (http.Request.Path.StartsWithSegments("/zip", out var folder) && folder.Value is not ("" or "/") && FolderOf(folder.Value!) is { } packed)
             await PackAsync(http, packed);
         else
-            http.Response.StatusCode = StatusCodes.Status404NotFound;
+            await ShowMissingAsync(http);
+    }
+
+    private static Task ShowMissingAsync(HttpContext http)
+    {
+        http.Response.StatusCode = StatusCodes.Status404NotFound;
+        const string hint = "The store has no such file. If it is the report of a run, 'raft-torture report' writes it.";
+        return ShowAsync(http, StorePage.RenderProblem("Not found", hint));
     }
 
     private string StartPage(StoreFilter filter)
@@ -84,7 +93,19 @@ public sealed class StoreServer : IAsyncDisposable
         var runs = RunStore.List(_store);
         var newest = runs.Where(run => run.Seed is null && File.Exists(FindingsOf(run))).DistinctBy(run => run.Name);
         var lives = newest.SelectMany(campaign => LivesOf(FindingsOf(campaign)).Select(life => (campaign, life)));
-        return StorePage.Render(runs, filter, [.. lives]);
+        var searched = filter.Text == "" ? runs : [.. runs.Select(run => run with { Findings = [.. FindingsIn(run)] })];
+        return StorePage.Render(searched, filter, [.. lives]);
+    }
+
+    /// <summary>The id and the title of each finding of a run or a validation. Any other campaign has only the ids.</summary>
+    private IEnumerable<string> FindingsIn(StoreEntry run)
+    {
+        if (FolderOf($"{run.Path}/findings") is not { } folder)
+            return LivesOf(FindingsOf(run)).Where(life => life.Stage < FindingTrend.NotTried).Select(life => life.Signature);
+        return from file in Directory.EnumerateFiles(folder, "*.md", OwnFiles)
+               where !IsEmpty(file)
+               let title = WebUtility.HtmlDecode(RunStore.ValueIn(file, "# "))?.Replace("\\", "")
+               select $"{Path.GetFileNameWithoutExtension(file)}: {title}";
     }
 
     /// <summary>Renders the report of a campaign that is still running, or that an earlier version ran; null for any other path.</summary>
@@ -98,7 +119,7 @@ public sealed class StoreServer : IAsyncDisposable
             var campaign = CampaignDirectory.Exists(folder) ? CampaignDirectory.Open(folder) : null;
             return campaign is null || (campaign.IsFinished && _files.Find(path) is not null)
                 ? null
-                : campaign.RenderPage(RunConclusion.Shown(campaign.Path));
+                : campaign.RenderPage();
         }
         catch (Exception damage) when (damage is JsonException or PlanException or IOException or UnauthorizedAccessException)
         {
@@ -134,9 +155,9 @@ public sealed class StoreServer : IAsyncDisposable
             all.EnumerateFiles().OrderBy(each => each.Name, StringComparer.Ordinal).Select(each => (each.Name, each.Length)));
     }
 
-    private static Task ShowAsync(HttpContext http, string page)
+    private static Task ShowAsync(HttpContext http, string page, string policy = OwnPage)
     {
-        http.Response.Headers.ContentSecurityPolicy = OwnPage;
+        http.Response.Headers.ContentSecurityPolicy = policy;
         http.Response.ContentType = "text/html; charset=utf-8";
         return http.Response.WriteAsync(page, http.RequestAborted);
     }
@@ -154,10 +175,9 @@ public sealed class StoreServer : IAsyncDisposable
         http.Features.Get<IHttpBodyControlFeature>()!.AllowSynchronousIO = true; // The archive writes its headers synchronously.
         http.Response.ContentType = "application/zip";
         http.Response.Headers.ContentDisposition = $"attachment; filename=\"{Uri.EscapeDataString(Path.GetFileName(folder))}.zip\"";
-        var options = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint, IgnoreInaccessible = true };
         var aborted = http.RequestAborted;
         await using var zip = await ZipArchive.CreateAsync(http.Response.Body, ZipArchiveMode.Create, leaveOpen: true, entryNameEncoding: null, aborted);
-        foreach (var file in Directory.EnumerateFiles(folder, "*", options).Order(StringComparer.Ordinal))
+        foreach (var file in Directory.EnumerateFiles(folder, "*", OwnFiles).Order(StringComparer.Ordinal))
             await AddAsync(zip, Path.GetRelativePath(folder, file), file, aborted);
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using RaftTorture.Engine.Campaigns;
+using RaftTorture.Engine.Methods;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Findings;
 using RaftTorture.Reporting.Messages;
@@ -93,12 +94,18 @@ public static class ArtifactWriter
         directory.Try(Path.Combine(directory.Path, name), () => new OutputFolder(directory.Path).Write(name, text));
 
     /// <summary>A campaign keeps its runs in <c>runs/case-N/TIME</c>.</summary>
-    private static bool IsInCampaign(RunDirectory directory) => File.Exists(Path.Combine(directory.Path, "../../../campaign.json"));
+    private static bool IsInCampaign(string run) => CampaignDirectory.Exists(Path.Combine(run, "../../.."));
 
     private static IEnumerable<(string Address, string Text)> RelatedFiles(RunDirectory directory)
     {
-        if (IsInCampaign(directory))
-            yield return ("../../../report.html", "Campaign");
+        // A test of `rules` or `fuzz` is in trials/NAME of their run.
+        var isTrial = Directory.GetParent(directory.Path)?.Name == "trials" && File.Exists(Path.Combine(directory.Path, "../../plan.yaml"));
+        var up = isTrial ? "../../" : "";
+        var run = Path.Combine(directory.Path, up);
+        if (IsInCampaign(run))
+            yield return ($"{up}../../../{Report}", MethodRun.IsCase(run) ? "Validation" : "Campaign");
+        else if (isTrial)
+            yield return ($"{up}{Report}", "All tests");
         if (File.Exists(Path.Combine(directory.Path, ShrunkPlan)))
             yield return (ShrunkPlan, "Shrunk plan");
     }
@@ -107,7 +114,7 @@ public static class ArtifactWriter
     /// Names a run after its system. Earlier versions named the runs of a campaign by number, which means nothing on a page.
     /// </summary>
     private static RunRecord WithSystemName(RunDirectory directory, RunRecord record) =>
-        record.Plan.Name.StartsWith("case-", StringComparison.Ordinal) && IsInCampaign(directory)
+        record.Plan.Name.StartsWith("case-", StringComparison.Ordinal) && IsInCampaign(directory.Path)
             ? record with { Plan = record.Plan with { Name = Plan.UsualName(record.Plan.System, record.Plan.Workload) } }
             : record;
 

@@ -1,6 +1,7 @@
 using RaftTorture.Reporting.Sections;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
@@ -11,8 +12,7 @@ namespace RaftTorture.Engine.Artifacts;
 /// <summary>Reads the nodes' logs. The lines need no timestamps, because the harness noted when it read each.</summary>
 internal static class NodeLogs
 {
-    private const int MaxLinesBefore = 12;
-    private const int MaxLinesAfter = 6;
+    private const int MaxLinesBefore = 12, MaxLinesAfter = 6, MaxLinesOfCrash = 24;
 
     /// <summary>Returns all lines, node by node.</summary>
     /// <param name="startNs">The start of the run on the machine's monotonic clock.</param>
@@ -26,31 +26,31 @@ internal static class NodeLogs
         var nodes = Path.Combine(directory.Path, "nodes");
         if (ViolationContext.PlaceOf(record) is not var (atNs, _) || record.ClockStartNs is not { } startNs || !Directory.Exists(nodes))
             return [];
-        return [.. record.Plan.Nodes.Select(node => Around(directory.Path, node, startNs + atNs)).OfType<LogExcerpt>()];
+        var crash = record.Verdict.Parts.SelectMany(part => part.NodeFailures ?? []).FirstOrDefault(each => each.TimeNs == atNs);
+        var error = crash?.Log is [var matched] ? matched : LoggedError.FindLine(crash?.Log ?? []);
+        var excerpts = record.Plan.Nodes.Select(node => Around(directory.Path, node, startNs + atNs, node == crash?.Node ? error : null));
+        return [.. excerpts.OfType<LogExcerpt>()];
     }
 
     private static string PathOf(string directory, string node) => Path.Combine(directory, "nodes", node, "node.log");
 
-    private static LogExcerpt? Around(string directory, string node, long clockNs)
+    /// <param name="error">The line that explains the node's crash, or null. The exit may come thousands of stack frames later.</param>
+    private static LogExcerpt? Around(string directory, string node, long clockNs, string? error)
     {
         var file = PathOf(directory, node);
         if (!File.Exists(file) || FirstLineAfter(file, clockNs) is not { } first)
             return null;
-        var (shown, number) = (new Queue<string>(), 0);
-        var after = new List<string>();
-        foreach (var line in BoundedLineReader.ReadCut(file).Select(ColourCodes.Remove))
-        {
-            if (++number >= first)
-                after.Add(line);
-            else
-                shown.Enqueue(line);
-            if (shown.Count > MaxLinesBefore)
-                shown.Dequeue();
-            if (after.Count == MaxLinesAfter)
-                break;
-        }
+        var lines = BoundedLineReader.ReadCut(file).Index();
+        var earlier = lines.Take(first - 1);
+        var (errorIndex, errorLine) = error is null ? default : earlier.LastOrDefault(line => line.Item == error);
+        var (split, linesAfter) = errorLine is null ? (first - 1, MaxLinesAfter) : (errorIndex, MaxLinesOfCrash);
+        var before = earlier.Take(split).TakeLast(MaxLinesBefore).ToList();
+        var after = lines.Skip(split).Take(linesAfter).ToList();
+        if (before.Count + after.Count == 0)
+            return null;
+        return new(node, $"nodes/{node}/node.log", TextsOf(before), TextsOf(after), before.Concat(after).First().Index + 1);
 
-        return number == 0 ? null : new LogExcerpt(node, $"nodes/{node}/node.log", [.. shown], after, number - after.Count - shown.Count + 1);
+        static string[] TextsOf(List<(int Index, string Item)> part) => [.. part.Select(line => ColourCodes.Remove(line.Item))];
     }
 
     /// <summary>Finds the number of the first line that was logged after a time; null for a log of an earlier version.</summary>

@@ -109,15 +109,14 @@ public sealed class CampaignDirectory
     /// <summary>Whether a directory holds a campaign.</summary>
     public static bool Exists(string path) => File.Exists(System.IO.Path.Combine(path, IdentityFile));
 
-    /// <summary>Its page as the journal is now, with the trend beside it if that has this campaign.</summary>
-    /// <param name="shown">Its path, as the user can type it.</param>
+    /// <summary>Its page as the journal is now, with the trend beside it if that has this campaign. Its commands have full paths.</summary>
     /// <exception cref="JsonException">The journal is damaged.</exception>
     /// <exception cref="PlanException">The trend is damaged.</exception>
-    public string RenderPage(string shown)
+    public string RenderPage()
     {
         var outcome = Summarize(IsFinished);
         var trend = CampaignOutput.UpTo(outcome, TrendFile.Read(DefaultTrend), Path);
-        return CampaignPage.Render(outcome, trend, test => CampaignOutput.TryLoad(In(test)), shown);
+        return CampaignPage.Render(outcome, trend, test => CampaignOutput.TryLoad(In(test)), new(Path, [$"--trend={DefaultTrend}"]));
     }
 
     public CampaignSummary Summarize(bool isComplete, Action<string>? notice = null) =>

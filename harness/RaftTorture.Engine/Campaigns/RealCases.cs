@@ -123,6 +123,7 @@ public sealed class RealCases(
         Operations = run.History.Count(e => e.Type == EventType.Invoke && !e.Process.IsNemesis),
         Conditions = run.Plan.Traits().IsStepped ? null : RunConditions.From(run, choosesFamilies: !NamesFamilies(each)),
         Directory = directory,
+        SystemVersion = run.TestedVersion,
     };
 
     private static bool NamesFamilies(CampaignCase each)

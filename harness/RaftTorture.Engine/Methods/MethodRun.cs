@@ -48,6 +48,8 @@ public sealed class MethodRun
     /// <summary>The result so far; null if there is none yet. Its paths are relative to the directory.</summary>
     internal static MethodReport? ReadReport(RunDirectory files) => Read<MethodReport>(ReportPath(files));
 
+    internal static bool IsCase(string directory) => File.Exists(Path.Combine(directory, RequestFile));
+
     internal static bool HasReport(string directory) => File.Exists(Path.Combine(directory, ReportFile));
 
     private static string ReportPath(RunDirectory files) => Path.Combine(files.Path, ReportFile);
@@ -191,7 +193,7 @@ public sealed class MethodRun
         var (ended, result) = (RealCases.ResultOf(Case, run.Record, "."), sweep.Result);
         result = run.StartFailure is not null ? NoStart(run.Record.Verdict)
             : result with { Validity = ended.Validity, Signature = ended.Signature, Sentence = ended.Sentence, Warnings = [.. warnings] };
-        result = result with { Seconds = watch.Elapsed.TotalSeconds, Trouble = run.StoreProblem };
+        result = result with { Seconds = watch.Elapsed.TotalSeconds, Trouble = run.StoreProblem, SystemVersion = ended.SystemVersion };
         return new(result) { Habits = sweep.Profile.ForNextSweep() };
 
         void Report(SweepCounts counts, CaseResult soFar)

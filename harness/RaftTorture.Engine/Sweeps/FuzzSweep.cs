@@ -92,11 +92,12 @@ internal sealed class FuzzSweep : Sweep
     private protected override IEnumerable<SubjectStatus> Items(Ledger ledger) =>
         from tally in Episodes.Tallies
         let row = RowOf(tally, ledger)
+        let hasClassesLeft = tally.Classes.Any(each => each.State is ClassState.Open or ClassState.Earlier)
         select new SubjectStatus(row.Name, row.Validity, row.Why)
         {
             IsSkipped = row.IsSkipped,
             LackedTime = IsCutShort && !tally.SetupFailures.HasRepeated
-                && (row.IsPartial || tally.MayBeCounted || (row.State == FuzzState.NotTested && tally.WhyNot is null)),
+                && (hasClassesLeft || tally.MayBeCounted || (row.State == FuzzState.NotTested && tally.WhyNot is null)),
             FailedSetup = row.State == FuzzState.NotTested && tally.SetupFailures.Last is { } why ? Profile.DescribeFailedSetup(why) : null,
             Obstacle = row.IsSkipped && tally.Activity.NeedsTerms ? Profile.TermProblem
                 : row.State == FuzzState.NotTested ? tally.Blocker
@@ -105,6 +106,7 @@ internal sealed class FuzzSweep : Sweep
             Pairs = tally.Faults.Length,
             Coverage = CoverageOf([tally]),
             Classes = tally.ClassStates,
+            FailedFaults = tally.FailedFaults is [] ? null : tally.FailedFaults,
             KnownBugs = tally.KnownBugResults,
             Counted = tally.Counted,
             Combined = tally.Combinations,
@@ -197,7 +199,7 @@ internal sealed class FuzzSweep : Sweep
         return new FuzzRow(tally.Activity.Id, state, why)
         {
             Trials = tally.Episodes,
-            IsPartial = tally.Classes.Any(each => each.State is ClassState.Open or ClassState.Earlier),
+            IsPartial = tally.Classes.Any(each => !each.IsCovered),
             Accidents = tally.Faults.Select(each => each.Kind.Name).Distinct().ToDictionary(name => name, name => hits[name].Count()),
         };
     }

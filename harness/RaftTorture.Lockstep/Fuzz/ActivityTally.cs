@@ -52,6 +52,9 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     /// <summary>The coverage classes, in the order of their first steps.</summary>
     public ImmutableArray<CoverageClass> Classes { get; private set; } = [];
 
+    /// <summary>The <see cref="FuzzFault.Class"/> of each fault in the episodes that have failed.</summary>
+    public ImmutableArray<string> FailedFaults { get; private set; } = [];
+
     /// <summary>The state of each class, by its key; null if there is none.</summary>
     public IReadOnlyDictionary<string, ClassState>? ClassStates =>
         Classes.IsEmpty ? null : Classes.DistinctBy(each => each.Key).ToDictionary(each => each.Key, each => each.State);
@@ -208,6 +211,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     public void AddFailure(Episode episode, bool hadFault)
     {
         Count(episode, hadFault ? episode.Faults : []);
+        FailedFaults = [.. FailedFaults.Union(hadFault ? episode.Faults.Select(fault => fault.Kind.Class) : [])];
         Failures++;
         KnownBugOf(episode)?.Settle(KnownBugResult.Failed);
     }

@@ -58,8 +58,12 @@ internal sealed class CoverageClass(string fault, string step, StartingState sta
         : Age > 0 ? ClassState.Earlier
         : ClassState.Open;
 
-    /// <summary>Returns the <see cref="Fault"/> of a <see cref="Key"/>.</summary>
-    public static string FaultOf(string key) => key.Split(' ')[0];
+    /// <summary>Returns the <see cref="FuzzFault.Class"/> of a <see cref="Key"/>. At a large message, the key names the fault.</summary>
+    public static string FaultOf(string key)
+    {
+        var name = key.Split(' ')[0];
+        return FuzzFault.All.FirstOrDefault(fault => fault.Name == name)?.Class ?? name;
+    }
 
     /// <summary>Continues from the state that it had when the search was interrupted.</summary>
     public void Restore(ClassState state)

@@ -199,6 +199,9 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
     /// <summary>Returns its coverage class at a step. A search tries every class before a second fault of the same class.</summary>
     internal string ClassAt(SeenStep seen) => BreaksLargeMessages && seen.IsLarge ? Name : Class;
 
+    /// <summary>The values of <see cref="Class"/>, which reports call the kinds of faults.</summary>
+    internal static IEnumerable<string> Classes => All.Select(fault => fault.Class).Distinct();
+
     /// <summary>Whether a search tries it at a step.</summary>
     internal bool Suits(SeenStep seen) => Steps.HasFlag(seen.Step.Kind) && (seen.Call is null || CanHit(seen.Call))
         && (!CoversLaterSteps || seen.Step == new StepId(Message, 1));

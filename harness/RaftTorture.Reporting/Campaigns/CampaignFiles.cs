@@ -31,7 +31,7 @@ public static class CampaignFiles
         CommandContext? commands = null)
     {
         var news = outcome is ValidationSummary validation ? new ValidationNews(validation, trend, commands) : null;
-        yield return (CampaignPage.FileName, news is null ? CampaignPage.Render(outcome, trend) : ValidationPage.Render(news, loadTest));
+        yield return (CampaignPage.FileName, CampaignPage.Render(outcome, trend, loadTest, commands));
         if (outcome is { IsComplete: false } and not ValidationSummary)
             yield break;
         var (trials, lives) = (CampaignTrials.Of(outcome, trend, commands), trend.Findings);

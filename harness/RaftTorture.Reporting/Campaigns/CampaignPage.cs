@@ -13,17 +13,19 @@ public static class CampaignPage
 
     /// <param name="trend">Its trend as it was after this campaign; empty if it has none.</param>
     /// <param name="loadTest">Reads a test from its directory within the campaign, for its diagram. It returns null if it cannot.</param>
-    /// <param name="directory">That of the campaign, as the user can type it; null in a unit test.</param>
-    public static string Render(CampaignSummary outcome, Trend trend, Func<string, RunRecord?>? loadTest = null, string? directory = null)
+    /// <param name="commands">Null in a unit test.</param>
+    public static string Render(
+        CampaignSummary outcome, Trend trend, Func<string, RunRecord?>? loadTest = null, CommandContext? commands = null)
     {
         if (outcome is ValidationSummary validation)
-            return ValidationPage.Render(new(validation, trend, directory is null ? null : new(directory, [])), loadTest);
+            return ValidationPage.Render(new(validation, trend, commands), loadTest);
         var lives = trend.Findings;
         var findings = FindingsSection.Render(outcome, lives);
         (string, string)[] links = [("#findings", "Findings"), ("#tested", "What was tested"), ("#trend", "Trend")];
         return PageTemplate.Overview(
             $"{VerdictWords.Symbol(outcome.Validity)} {outcome.Plan.Name} · campaign",
             links.Skip(findings == Html.Empty ? 1 : 0),
+            PageScript.Overview,
             Html.Concat(
             [
                 Header(outcome, Changes(FindingsSection.Current(outcome, lives)), trend.Nights),

@@ -1,115 +1,98 @@
 using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Markup;
 
 namespace RaftTorture.Reporting.Campaigns;
 
-/// <summary>The picture that opens a validation's page: a cell for each rule, and for each kind of fault in each activity.</summary>
+/// <summary>
+/// The picture that opens a validation's page, with a cell for each rule and for each kind of fault in each activity, and the tables to
+/// which its cells lead.
+/// </summary>
 internal sealed class CoveragePicture(ValidationNews news)
 {
-    /// <summary>The row of an activity as a whole. It also has the failures that need no fault.</summary>
-    private const string AnyFault = "any";
-
     private const int CurveWidth = 360, CurveHeight = 64, CurveMargin = 4;
 
     private readonly ValidationSummary _outcome = news.Outcome;
-    private readonly HashSet<string> _passedEarlier = [.. news.Nights.SkipLast(1).SelectMany(night => night.PassedTests ?? [])];
-
-    internal enum State
-    {
-        Untested,
-        Earlier,
-        Passed,
-        Failed,
-    }
-
-    /// <summary>The cells of the rules.</summary>
-    internal IEnumerable<Cell> Rules => _outcome.Coverage.Rules.Select(rule => Whole(rule, Method.Rules));
-
-    /// <summary>The anchor of the place on the page that says what became of a rule or an activity.</summary>
-    public static string AnchorOf(string test) => $"test-{test.Replace('/', '-').Replace(' ', '-')}";
-
-    public static string AnchorOf(Finding finding) => $"finding-{finding.Id}";
+    private readonly CoverageCells _cells = new(news);
 
     public Html Render()
     {
-        var (rules, activities) = (Rules.ToList(), _outcome.Coverage.Activities);
+        var (rules, activities) = (_outcome.Coverage.Rules, _outcome.Coverage.Activities);
         if (_outcome.IsRetest || rules.Count + activities.Count == 0)
             return Html.Empty;
+        var legend = Enum.GetValues<CellState>().Except([CellState.Warned])
+            .Select(state => Html.Of($"<span><i class=\"{ClassOf(state)}\">{MarkOf(state)}</i> {Cell.WordOf(state)}</span> "));
         return Html.Of(
             $"""
             <figure class="coverage">
-            <div class="rule-cells">{rules.Select(rule => Render(rule, rule.Name))}</div>
+            <div class="rule-cells">{rules.Select(rule => Square(_cells.Whole(rule, Method.Rules), rule.Name))}</div>
             {(activities.Count == 0 ? Html.Empty : Grid(activities))}
-            <figcaption>
-            <span><i class="passed"></i> passed in this validation</span> <span><i class="earlier"></i> passed earlier</span>
-            <span><i class="failed">✗</i> failed</span> <span><i class="untested"></i> not tested</span>
-            </figcaption>
+            <figcaption>{legend}</figcaption>
+            <p id="cell-text" class="hint">Each cell leads to its finding or its reason. The arrow keys move between the cells.</p>
             {Curve()}
             </figure>
             """);
     }
 
-    /// <summary>Returns the cells of an activity by their kind of fault. A kind that it cannot have is missing.</summary>
-    internal Dictionary<string, Cell> CellsOf(SubjectStatus activity)
+    /// <summary>The table of a method. An activity is followed by a row for each of its kinds of faults.</summary>
+    public Html Table(Method method)
     {
-        var cells = _outcome.Coverage.FaultClasses.ByFault(activity.Name).ToDictionary(each => each.Fault, each => new Cell(
-            activity.Name, each.Classes.Covered > 0 ? State.Passed : each.Classes.Earlier > 0 ? State.Earlier : State.Untested,
-            $"{activity.Name}, {each.Fault}: {each.Classes}", $"#{AnchorOf(activity.Name)}"));
-        foreach (var (finding, episode) in FailuresOf(activity.Name, Method.Fuzz).Reverse())
-        {
-            foreach (var fault in Episode.WhyInvalid(episode) is null ? Episode.Parse(episode).Faults : [])
-                cells[fault.Kind.Class] = Failure(activity.Name, finding);
-        }
-
-        cells[AnyFault] = Whole(activity, Method.Fuzz);
-        return cells;
+        var groups =
+            from item in _outcome.Coverage.SubjectsOf(method)
+            let faults = method == Method.Fuzz ? _cells.ByFault(item) : []
+            select Html.Of($"<tbody>{faults.Prepend(_cells.Whole(item, method)).Select(Row)}</tbody>");
+        return Html.Of($"<table class=\"results\">{groups}</table>");
     }
 
-    private static Cell Failure(string test, Finding finding) =>
-        new(test, State.Failed, $"{test}: {EntryText.Title(finding)}", $"#{AnchorOf(finding)}");
+    private static string ClassOf(CellState state) => $"{state}".ToLowerInvariant();
 
-    private static Html Render(Cell cell, string text = "") => Html.Of(
-        $"""<a class="{$"{cell.State}".ToLowerInvariant()}" href="{cell.Link}" title="{cell.Title}" aria-label="{cell.Title}">{(
-            cell.State == State.Failed ? $"✗ {text}".TrimEnd() : text)}</a>""");
+    private static string MarkOf(CellState state) => state == CellState.Failed ? "✗" : "";
 
-    private IEnumerable<(Finding Finding, string Where)> FailuresOf(string test, Method method) =>
-        from finding in _outcome.Findings
-        from each in finding.Occurrences
-        where each.Case.Method == method && each.Seen.Where.Split(':', ' ')[0] == test
-        select (finding, each.Seen.Where);
+    /// <summary>A cell that has partly passed is filled by the share of its classes that are covered.</summary>
+    private static Html Square(Cell cell, string name = "")
+    {
+        var details = cell.Findings is [] ? cell.Text : string.Join("; ", cell.Findings.Select(EntryText.Title));
+        var title = $"{cell.Test}{(cell.Fault is null ? "" : $", {cell.Fault}")}: {Cell.WordOf(cell.State)}: {details}";
+        var fill = cell is { State: CellState.Partly, Classes: { } classes }
+            ? Html.Of($" style=\"--share: {100 * classes.Covered / classes.All}%\"")
+            : Html.Empty;
+        var text = $"{MarkOf(cell.State)} {name}".Trim();
+        return Html.Of($"""<a class="{ClassOf(cell.State)}" href="{cell.Link}" title="{title}" aria-label="{title}"{fill}>{text}</a>""");
+    }
 
-    private Cell Whole(SubjectStatus item, Method method) => FailuresOf(item.Name, method).FirstOrDefault() is ({ } finding, _)
-        ? Failure(item.Name, finding)
-        : new(
-            item.Name,
-            item.Validity == Validity.Invalid ? State.Failed : item.HasPassed ? State.Passed
-                : _passedEarlier.Contains(item.Name) ? State.Earlier : State.Untested,
-            $"{item.Name}: {item.Why}", $"#{AnchorOf(item.Name)}");
+    private static Html Row(Cell cell)
+    {
+        var findings = cell.Findings.Select(each => Html.Of($"<a href=\"#{ValidationPage.AnchorOf(each)}\">{EntryText.Title(each)}</a>"));
+        return Html.Of(
+            $"""
+            <tr id="{cell.Anchor}" class="{(cell.Fault is null ? "" : "of-fault")}"><th scope="row">{cell.Fault ?? cell.Test}</th>
+            <td class="{ClassOf(cell.State)}">{Cell.WordOf(cell.State)}</td><td>{cell.Text}{findings}</td></tr>
 
-    /// <summary>The activities are the columns, so that all fit on a screen. A phone scrolls them.</summary>
+            """);
+    }
+
+    /// <summary>The activities are the columns, so that all fit on a screen. The style sheet turns the grid if that is narrow.</summary>
     private Html Grid(IReadOnlyList<SubjectStatus> activities)
     {
         var order = Activity.All.Select(activity => activity.Id).ToList();
-        var columns = activities.OrderBy(item => order.IndexOf(item.Name)).Select(item => (item.Name, Cells: CellsOf(item))).ToList();
-        var faults = FuzzFault.All.Select(fault => fault.Class).Prepend(AnyFault).Union(FuzzFault.All.Select(fault => fault.Name))
-            .Where(fault => columns.Exists(column => column.Cells.ContainsKey(fault)));
+        var columns = activities.OrderBy(item => order.IndexOf(item.Name)).ToList();
+        var cells = columns.SelectMany(item => _cells.ByFault(item).Prepend(_cells.Whole(item, Method.Fuzz))).ToLookup(cell => cell.Fault);
+        var faults = FuzzFault.Classes.Where(cells.Contains).Prepend<string?>(null);
         return Html.Of(
             $"""
-            <div class="scroll" tabindex="0" role="region" aria-label="Kinds of faults by activities"><table>
+            <table aria-label="Kinds of faults by activities" style="--columns: {columns.Count}">
             <thead><tr><td></td>{columns.Select(column => Html.Of($"<th scope=\"col\"><span>{column.Name}</span></th>"))}</tr></thead>
-            <tbody>{faults.Select(Row)}</tbody>
-            </table></div>
+            <tbody>{faults.Select(Line)}</tbody>
+            </table>
             """);
 
-        Html Row(string fault) => Html.Of(
-            $"""
-            <tr><th scope="row">{fault}</th>{columns.Select(column => Html.Of(
-                $"<td>{(column.Cells.TryGetValue(fault, out var cell) ? Render(cell) : Html.Empty)}</td>"))}</tr>
-
-            """);
+        Html Line(string? fault)
+        {
+            var squares = columns.Select(column => cells[fault].Where(cell => cell.Test == column.Name).Select(cell => Square(cell)));
+            var name = Html.Of($"<th scope=\"row\"><span>{fault ?? "overall"}</span></th>");
+            return Html.Of($"<tr>{name}{squares.Select(square => Html.Of($"<td>{square}</td>"))}</tr>\n");
+        }
     }
 
     /// <summary>The fault classes that were known after each validation, and those that some validation had covered by then.</summary>
@@ -139,7 +122,4 @@ internal sealed class CoveragePicture(ValidationNews news)
         string Points(Func<(string Time, int Known, int Covered), int> value) =>
             string.Join(' ', nights.Select((e, n) => $"{X(n)},{Y(value(e))}"));
     }
-
-    /// <param name="Link">Leads to its finding, or else to the reason for its state.</param>
-    internal sealed record Cell(string Name, State State, string Title, string Link);
 }

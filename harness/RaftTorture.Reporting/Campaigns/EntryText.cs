@@ -9,9 +9,12 @@ namespace RaftTorture.Reporting.Campaigns;
 /// <summary>The text of an entry in a validation's report, which the terminal, the page and the files for CI share.</summary>
 internal static class EntryText
 {
-    private const int MaxPlaces = 3, MaxTitleLength = 200;
+    private const int MaxPlaces = 3, MaxTitleLength = 330;
 
-    public static string Title(Finding finding) => VisibleText.Of(finding.Title, MaxTitleLength);
+    public static string Title(Finding finding) => Title(finding.Title);
+
+    /// <summary>Shortens a long title in the middle of the error with which it ends, because a wrapped error has its cause last.</summary>
+    public static string Title(string title, int maxLength = MaxTitleLength) => VisibleText.WithoutMiddle(title, maxLength, maxLength / 4);
 
     /// <summary>Such as "rules (durable-vote, own-vote); run (seed 3)".</summary>
     public static string Places(Finding finding) => string.Join("; ",

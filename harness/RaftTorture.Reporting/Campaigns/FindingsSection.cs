@@ -53,7 +53,7 @@ internal static class FindingsSection
           </tbody></table>
           {(bug.Shrunk is { } story ? PlanText(story) : Html.Empty)}
           <p class="hint">To repeat it, in the directory of this page:</p>
-          <pre class="command" tabindex="0"><code>{FindingText.CommandOf(bug)}</code></pre>
+          <pre class="command"><code>{FindingText.CommandOf(bug)}</code></pre>
         </article>
 
         """);
@@ -95,7 +95,7 @@ internal static class FindingsSection
     private static Html PlanText(ShrunkFailure story) => Html.Of(
         $"""
         <details class="order"><summary>The plan file</summary>
-        <pre class="command" tabindex="0">{story.Plan.TrimEnd().Split('\n').Select(line => Html.Of($"{line.TrimEnd()}\n"))}</pre></details>
+        <pre class="command">{story.Plan.TrimEnd().Split('\n').Select(line => Html.Of($"{line.TrimEnd()}\n"))}</pre></details>
         """);
 
     private static Html NotFound(FindingLife life) => Html.Of(

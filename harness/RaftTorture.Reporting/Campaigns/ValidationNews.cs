@@ -3,6 +3,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
+using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Reporting.Campaigns;
 
@@ -16,13 +17,25 @@ public sealed class ValidationNews(ValidationSummary outcome, Trend trend, Comma
     /// <summary>With the verdict and its summary, the changes can be read in half a minute.</summary>
     private const int MaxWords = 190;
 
-    private const int MaxTitleLength = 110, MaxReasonLength = 240, CommitLength = 12;
+    private const int MaxReasonLength = 240, CommitLength = 12;
 
     public ValidationSummary Outcome => outcome;
 
     public IReadOnlyList<TrendPoint> Nights => trend.Nights;
 
     public IReadOnlyList<FindingLife> Lives => trend.Findings;
+
+    /// <summary>The system with the version that it reports. Without one, the id of its build tells two validations apart.</summary>
+    internal string Tested
+    {
+        get
+        {
+            var plan = outcome.Plan;
+            var version = outcome.Cases.Select(each => each.Result?.SystemVersion).FirstOrDefault(each => !string.IsNullOrEmpty(each))
+                ?? (plan.Build is null ? null : $"build {plan.Build}");
+            return plan.Systems[0] + (plan.Commit is { } commit ? $" at {Short(commit)}" : "") + (version is null ? "" : $" ({version})");
+        }
+    }
 
     /// <summary>One line for each reason why the verdict is unknown, and for each bug that is new, fixed or still open.</summary>
     internal IReadOnlyList<Change> Changes => field ??= outcome.IsRetest ? [] : WithinLimit([
@@ -104,7 +117,7 @@ public sealed class ValidationNews(ValidationSummary outcome, Trend trend, Comma
         var words = 0;
         var shown = all.GroupBy(change => change.Status).SelectMany(same => same.Index()).OrderBy(each => each.Index).Select(e => e.Item)
             .TakeWhile(change => (words += $"{change}".Split(' ').Length) <= MaxWords).ToHashSet();
-        var rest = all.Where(change => !shown.Contains(change)).CountBy(change => change.Status).Select(each => $"{each.Value} {each.Key}");
+        var rest = all.Where(change => !shown.Contains(change)).CountBy(change => change.Status).Select(e => $"{e.Value} × {e.Key}");
         return [.. all.Where(shown.Contains), .. shown.Count < all.Count ? [new("more", string.Join(", ", rest))] : Array.Empty<Change>()];
     }
 
@@ -122,8 +135,8 @@ public sealed class ValidationNews(ValidationSummary outcome, Trend trend, Comma
     private IEnumerable<Change> Entries(Func<IReadOnlyList<Finding>, bool> which) =>
         from entry in outcome.Entries.Where(which)
         let good = entry[0].IsBlamed ? LifeOf(entry[0])?.GoodCommit : null
-        let since = good is not null && good != outcome.Plan.Commit ? $", since {Short(good)}" : ""
-        select new Change(StatusOf(entry), $"{VisibleText.Of(entry[0].Title, MaxTitleLength)} ({entry[0].Id}{since})") { Id = entry[0].Id };
+        let since = good is not null && good != outcome.Plan.Commit ? $"since {Short(good)}" : null
+        select Change.About(StatusOf(entry), entry[0].Id, entry[0].Title, since);
 
     /// <summary>A finding whose replays never failed cannot be seen to be fixed, however many pass.</summary>
     private IEnumerable<Change> Fixed() =>
@@ -131,14 +144,13 @@ public sealed class ValidationNews(ValidationSummary outcome, Trend trend, Comma
         where life is { IsNews: true, Stage: FindingTrend.Gone }
         join known in outcome.Known on life.Signature equals known.Id
         where !known.NeverReproduced
-        select new Change("fixed", $"{VisibleText.Of(known.Title ?? life.What, MaxTitleLength)} ({life.Signature}, {life.ReplayWords})")
-        {
-            Id = life.Signature,
-        };
+        select Change.About("fixed", life.Signature, known.Title ?? life.What, life.ReplayWords);
 
     /// <summary>A long reason keeps its end, because the cause and the advice follow the list of tests.</summary>
     private IEnumerable<Change> Reasons() => (outcome.IsComplete ? outcome.Validity == Validity.Unknown ? outcome.Reservations : []
-        : [ValidationText.WhyIncomplete(outcome)]).Select(why => new Change("unknown", VisibleText.WithoutMiddle(why, MaxReasonLength)));
+        : [ValidationText.WhyIncomplete(outcome)]).Select(why => new Change("unknown", Shorten(why)));
+
+    private static string Shorten(string reason) => VisibleText.WithoutMiddle(reason, MaxReasonLength, MaxReasonLength / 2);
 }
 
 /// <summary>What the commands in a validation's report need besides its plan.</summary>
@@ -152,6 +164,14 @@ internal sealed record Change(string Status, string Text)
 {
     /// <summary>The id of its finding; null if it is about none.</summary>
     public string? Id { get; init; }
+
+    /// <summary>Creates the line of a finding. It omits the id of a crash, which only repeats the error in the title.</summary>
+    public static Change About(string status, string id, string title, string? remark)
+    {
+        string?[] notes = [LoggedError.IsSpecificId(id) ? null : id, remark];
+        var inBrackets = string.Join(", ", notes.OfType<string>());
+        return new(status, EntryText.Title(title) + (inBrackets == "" ? "" : $" ({inBrackets})")) { Id = id };
+    }
 
     public override string ToString() => $"{Status}: {Text}";
 }

@@ -6,7 +6,7 @@ using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Campaigns;
@@ -14,9 +14,6 @@ namespace RaftTorture.Reporting.Campaigns;
 /// <summary><c>report.html</c> of a validation. It opens with what has changed and a picture of the tests. The rest is folded.</summary>
 internal static class ValidationPage
 {
-    /// <summary>A longer log is folded, so that it does not push the command off the screen.</summary>
-    private const int MaxOpenLogLines = 3;
-
     /// <inheritdoc cref="CampaignPage.Render"/>
     public static string Render(ValidationNews news, Func<string, RunRecord?>? loadTest)
     {
@@ -28,12 +25,12 @@ internal static class ValidationPage
             : ("validate", $"{plan.BudgetMinutes} min from seed {plan.FirstSeed}");
         string?[] facts =
         [
-            plan.Systems[0], plan.Commit is { } commit ? ValidationNews.Short(commit) : null,
-            plan.Baseline is { } baseline ? $"baseline {baseline.Version}" : null, budget,
+            news.Tested, plan.Baseline is { } baseline ? $"baseline {baseline.Version}" : null, budget,
             outcome.Shard == Shard.Whole ? null : $"shard {outcome.Shard}", trend is [.., var last] ? last.Time : null,
         ];
+        var picture = new CoveragePicture(news);
         Html[] entries = [.. outcome.Entries.Select((entry, n) => Entry(n + 1, entry, news, loadTest))];
-        return PageTemplate.Overview($"{VerdictWords.Symbol(validity)} {plan.Systems[0]} · {command}", [], Html.Of(
+        return PageTemplate.Overview($"{VerdictWords.Symbol(validity)} {plan.Systems[0]} · {command}", [], PageScript.Overview, Html.Of(
             $"""
             <div class="answer">
             <header class="verdict {VerdictWords.Word(validity)}">
@@ -43,7 +40,7 @@ internal static class ValidationPage
               {news.Changes.Select(change => Changed(change, outcome))}
               {(news.BaselineNote is { } note ? Html.Of($"<p class=\"hint\">{note}</p>") : Html.Empty)}
             </header>
-            {new CoveragePicture(news).Render()}
+            {picture.Render()}
             {Section("Target check", Listing(outcome.Coverage.CheckLines))}
             {Section("Retest", [.. outcome.Retests.Where(_ => outcome.IsRetest).Select(Retested)])}
             {Section(ValidationText.FindingsHeading(outcome), entries)}
@@ -51,17 +48,19 @@ internal static class ValidationPage
             {Section(ValidationText.UnknownHeading, [.. reasons.Select(Line)])}
             {ValidationText.Remarks(outcome, lives).Select(each => Section(each.Heading, [.. each.Lines.Select(Line)]))}
             {(ValidationText.ToExpect(outcome) is { } yaml ? ToExpect(yaml) : Html.Empty)}
-            {Section("Tested", [.. ValidationText.Tested(outcome.Coverage).Select(each => Tested(outcome, each.Method, each.Text))])}
+            {Section("Tested", [.. ValidationText.Tested(outcome.Coverage).Select(each => Tested(outcome, picture, each))])}
             {Section(ValidationText.GapsHeading, Gaps(outcome))}
             {(trend.Count < 2 ? Html.Empty : Fold(Html.Of($"Trend of {trend.Count} validations"), TrendSection.Render(trend, lives)))}
             </div>
             """));
     }
 
+    public static string AnchorOf(Finding finding) => $"finding-{finding.Id}";
+
     private static Html Changed(Change change, ValidationSummary outcome) => Html.Of(
         $"""
         <p class="change">{Status(change.Status)} {(outcome.Findings.FirstOrDefault(each => each.Id == change.Id) is { } finding
-            ? Html.Of($"<a href=\"#{CoveragePicture.AnchorOf(finding)}\">{change.Text}</a>")
+            ? Html.Of($"<a href=\"#{AnchorOf(finding)}\">{change.Text}</a>")
             : Html.Of($"{change.Text}"))}</p>
 
         """);
@@ -84,7 +83,7 @@ internal static class ValidationPage
 
     private static Html ToExpect(string[] yaml) => Fold(
         Html.Of($"{ValidationText.ExpectHeading}"),
-        Html.Of($"<pre class=\"command\" tabindex=\"0\"><code>{yaml.Select(line => Html.Of($"{line}\n"))}</code></pre>"));
+        Html.Of($"<pre class=\"command\"><code>{yaml.Select(line => Html.Of($"{line}\n"))}</code></pre>"));
 
     private static Html Retested(RetestResult result) => Html.Of(
         $"""
@@ -94,13 +93,10 @@ internal static class ValidationPage
 
     private static Html[] Step((string Sentence, string? Command)? step) => step switch
     {
-        (var sentence, { } command) => [Line(sentence), Html.Of($"<pre class=\"command\" tabindex=\"0\"><code>{command}</code></pre>")],
+        (var sentence, { } command) => [Line(sentence), Html.Of($"<pre class=\"command\"><code>{command}</code></pre>")],
         (var sentence, _) => [Line(sentence)],
         null => [],
     };
-
-    private static Html Log(IReadOnlyList<string> lines) => Html.Concat(Listing([.. lines.Select(LoggedError.Readable)])) is var listing
-        && lines.Count > MaxOpenLogLines ? Fold(Html.Of($"The last {lines.Count} lines of its log"), listing) : listing;
 
     private static Html Entry(int number, IReadOnlyList<Finding> entry, ValidationNews news, Func<string, RunRecord?>? loadTest)
     {
@@ -135,14 +131,14 @@ internal static class ValidationPage
         var title = $"{(number is null ? "" : $"{number}. ")}{EntryText.Title(finding)}";
         return Fold(Html.Of($"{status} <b class=\"invalid\">{title}</b> {about}"), Html.Of(
             $"""
-            <span id="{CoveragePicture.AnchorOf(finding)}"></span>
+            <span id="{AnchorOf(finding)}"></span>
             {timeline}
-            {Log(seen.Log)}
+            {Listing([.. seen.Log.Select(LogPatterns.Quote)])}
             {EntryText.Notes(finding).Select(note => Html.Of($"<p><b>{note.Name}</b> {note.Text}</p>"))}
             {(seen.Cause.Rule == "" || seen.Guess is not null ? Html.Empty : Html.Of($"<p>The rule: {seen.Cause.Rule}</p>"))}
             {(finding.Shrunk is { } story ? Html.Of($"<p>Shrunk to {story.Size}{FindingText.Remarks(story)}.</p>") : Html.Empty)}
-            <p class="hint">To reproduce it:</p>
-            <pre class="command" tabindex="0"><code>{news.CommandOf(finding)}</code></pre>
+            <p class="hint">To reproduce it, run this in the folder in which the validation was started:</p>
+            <pre class="command"><code>{news.CommandOf(finding)}</code></pre>
             {Step(news.Since(finding))}
             <p class="hint">To report it, paste {Link(FindingMarkdown.Folder, "its Markdown", $"{finding.Id}.md")} into an issue.</p>
             <p class="hint">Diagrams, histories and logs:</p>
@@ -151,29 +147,19 @@ internal static class ValidationPage
             """), isOpen: number == 1 && !finding.IsAccepted);
     }
 
-    private static Html Tested(ValidationSummary outcome, Method method, string text)
+    private static Html Tested(ValidationSummary outcome, CoveragePicture picture, (Method Method, string Text) line)
     {
+        var (method, text) = line;
         var reports =
             from each in outcome.Cases
             where each.Case.Method == method && each is { Case.Known: null, Result.Directory: not null }
             let name = each.Case.Operation ?? $"seed {each.Case.Seed}"
-            select Link(each.Result!.Directory!, $"{VerdictWords.Symbol(each.Result.Validity)} {name}");
-        var items = outcome.Coverage.SubjectsOf(method);
+            let file = each.Result!.IsHarnessFailure ? "raft-torture.log" : CampaignPage.FileName
+            select Link(each.Result!.Directory!, $"{VerdictWords.Symbol(each.Result.Validity)} {name}", file);
         var table = method == Method.Run ? TestedSituations.Sum(outcome.Coverage.Situations).Render(namesOtherRules: false)
-            : Html.Of($"<table class=\"rules\"><tbody>{items.Select(Row)}</tbody></table>");
+            : picture.Table(method);
         return Fold(Html.Of($"<b class=\"method\">{method.Word()}</b> {text}"), Html.Of($"{table}<p class=\"moment-links\">{reports}</p>"));
     }
-
-    private static Html Row(SubjectStatus item) => Html.Of(
-        $"""
-        <tr id="{CoveragePicture.AnchorOf(item.Name)}"><th scope="row">{item.Name}</th>{Result(item)}
-        <td>{item.Why}{(item.Coverage is { All: > 0 } classes ? $"; {classes}" : "")}</td></tr>
-
-        """);
-
-    private static Html Result(SubjectStatus item) => item is { HasWarning: true, Validity: Validity.Valid }
-        ? Html.Of($"<td class=\"unknown\">!</td>")
-        : Html.Of($"<td class=\"{VerdictWords.Word(item.Validity)}\">{VerdictWords.Symbol(item.Validity)}</td>");
 
     private static Html[] Gaps(ValidationSummary outcome)
     {

@@ -51,6 +51,7 @@ public static class ValidationTerminal
         WriteSection(console, "Tested", ValidationText.Tested(outcome.Coverage).Select(each => (each.Method.Word(), each.Text)));
         WriteSection(console, "Not tested", Untested(outcome, next?.Sentence).Select(line => ("-", line)));
         console.WriteLine();
+        WriteFact(console, "system", news.Tested);
         WriteFact(console, "report", Path.Combine(directory, CampaignPage.FileName));
 
         // Repeat the next step, because the details have pushed it off the screen.

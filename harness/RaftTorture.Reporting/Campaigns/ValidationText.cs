@@ -79,9 +79,8 @@ public static class ValidationText
     public static string Markdown(ValidationNews news)
     {
         var outcome = news.Outcome;
-        var commit = outcome.Plan.Commit is { } hash ? $" at {ValidationNews.Short(hash)}" : "";
         var text = new StringBuilder($"### {VerdictWords.Symbol(outcome.Validity)} {VerdictWords.Word(outcome.Validity)}: ")
-            .Append($"{MarkdownText.Of(outcome.Plan.Systems[0] + commit)}\n\n{MarkdownText.Of(outcome.Summary)}\n");
+            .Append($"{MarkdownText.Of(news.Tested)}\n\n{MarkdownText.Of(outcome.Summary)}\n");
         text.AppendJoin("", news.Changes.Select((each, n) => $"{(n == 0 ? "\n" : "")}- **{each.Status}:** {MarkdownText.Of(each.Text)}\n"));
         text.Append(List(outcome.IsRetest ? outcome.Retests.Select(each => each.Sentence) : []));
         text.Append(news.BaselineNote is { } note ? $"\n{MarkdownText.Of(note)}\n" : "");

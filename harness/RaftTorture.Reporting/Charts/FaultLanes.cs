@@ -73,7 +73,7 @@ public static class FaultLanes
         $"""<span class="reign" style="{Place(leader.TimeNs, endNs, time)}" title="{leader.Node} leads term {leader.Term} from {Duration.Moment(leader.TimeNs)}">{leader.Node}</span>""");
 
     private static string Title(FaultPeriod fault) =>
-        $"{fault.Kind.Word()} {fault.ShortDescription}: {Duration.Moment(fault.StartNs)} to {Duration.Moment(fault.EndNs)}";
+        $"{fault.Name}: {Duration.Moment(fault.StartNs)} to {Duration.Moment(fault.EndNs)}";
 
     private static Html Place(long startNs, long endNs, TimeAxis time) =>
         Html.Of($"left:{Percent(time.X(startNs)):0.##}%;width:{Percent(time.X(endNs) - time.X(startNs)):0.##}%");

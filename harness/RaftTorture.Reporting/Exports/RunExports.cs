@@ -91,7 +91,7 @@ public static class RepeatScript
         var (program, arguments) = RepeatCommand.Parts(record);
         var folder = Environment.CurrentDirectory;
         arguments = RepeatCommand.ReplaceFolder(arguments, folder, isQuoted => isQuoted ? "'\"$folder\"'" : "\"$folder\"");
-        var version = record.Environment.FirstOrDefault(entry => entry.Key == RunRecord.SystemVersion).Value;
+        var version = record.TestedVersion;
         return $$"""
             #!/bin/sh
             # Repeats this run: the same operations and faults at the same times. The timing of real processes differs from run to run,

@@ -6,6 +6,7 @@ using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Violations;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Plans;
 
@@ -43,7 +44,7 @@ internal sealed class FindingMarkdown
 
     private string Write(Occurrence seen, string system, string command, FailedTest? test)
     {
-        _text.Append($"# {MarkdownText.Of(Clean(seen.Title, MaxTitleChars))}\n");
+        _text.Append($"# {MarkdownText.Of(EntryText.Title(Clean(seen.Title, MaxChars), MaxTitleChars))}\n");
         Paragraph($"**Broken promise:** {MarkdownText.Of(FindingAssumptions.Promise(seen, test))}");
         AddSystem(system, test?.Record);
 
@@ -53,7 +54,7 @@ internal sealed class FindingMarkdown
         if (test is not null)
             AddEvidence(test);
         else
-            Listings("Log", [("", seen.Log)]);
+            Listings("Log", [("", [.. seen.Log.Select(LoggedError.Readable)])]);
         var passing = PassingTests(seen).DefaultIfEmpty("None is known.").Select(line => $"- {Safe(line)}");
         Section("Similar tests that pass", Limit(passing, factor: 4, gap: count => $"- ({count:N0} more)"));
         var assumptions = test is null ? [] : FindingAssumptions.Of(seen, test);
@@ -91,7 +92,7 @@ internal sealed class FindingMarkdown
     private void AddSystem(string system, RunRecord? record)
     {
         var environment = record?.Environment ?? [];
-        var version = environment.FirstOrDefault(entry => entry.Key == RunRecord.SystemVersion).Value ?? "unknown";
+        var version = record?.TestedVersion ?? "unknown";
         Paragraph($"**System:** {Safe(Path.GetFileName(system))}. **Version:** {Safe(version.ReplaceLineEndings(" "))}");
         var commands = environment.Where(entry => entry.Key.StartsWith(RunRecord.CommandOf, StringComparison.Ordinal))
             .SelectMany(entry => entry.Value.Split('\n').Prepend($"# {entry.Key[RunRecord.CommandOf.Length..]}")).ToList();

@@ -28,7 +28,7 @@ internal static class RelevantLines
             .Take(node == test.Node || test.Node is null ? OfFailedNode : OfOtherNode)
             .Select(same => (Line: same.Last(), Count: same.Count())).OrderBy(each => each.Line.Number);
         return [.. chosen.Concat(report.Select(line => (Line: line, Count: 1))).Select(each =>
-            $"{test.When(each.Line.TimeNs),-8}  {LogPatterns.Shorten(Secrets.Known.OmitFrom(each.Line.Text))}"
+            $"{test.When(each.Line.TimeNs),-8}  {LogPatterns.Quote(Secrets.Known.OmitFrom(each.Line.Text))}"
             + (each.Count > 2 ? $"  (the last of {each.Count:N0})" : ""))];
     }
 

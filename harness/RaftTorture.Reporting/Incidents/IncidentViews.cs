@@ -118,5 +118,5 @@ internal static class IncidentViews
         """);
 
     private static Html Command(string command) =>
-        Html.Of($"""<p class="hint">To test this rule alone:</p><pre class="command" tabindex="0"><code>{command}</code></pre>""");
+        Html.Of($"""<p class="hint">To test this rule alone:</p><pre class="command"><code>{command}</code></pre>""");
 }

@@ -35,11 +35,12 @@ public static partial class VisibleText
     }
 
     /// <summary>Makes text safe to print, and replaces its middle with an ellipsis if it is too long.</summary>
-    internal static string WithoutMiddle(string text, int maxCharacters)
+    /// <param name="endCharacters">How many of the characters are taken from its end.</param>
+    internal static string WithoutMiddle(string text, int maxCharacters, int endCharacters)
     {
-        var (shown, half) = (Of(text), maxCharacters / 2);
+        var shown = Of(text);
         return shown.Length <= maxCharacters ? shown
-            : $"{shown[..CutBefore(shown, half)]}…{shown[CutBefore(shown, shown.Length - half)..]}";
+            : $"{shown[..CutBefore(shown, maxCharacters - endCharacters)]}…{shown[CutBefore(shown, shown.Length - endCharacters)..]}";
     }
 
     /// <summary>

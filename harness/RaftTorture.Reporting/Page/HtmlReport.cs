@@ -48,10 +48,10 @@ public static class HtmlReport
         Parallel.Invoke(
             () => timeline = TimelineSection.Render(summary),
             () => charts = isTrial ? Html.Empty : ChartsSection.Render(summary, resources ?? []));
-        var script = PageScript.Of(["packed.js", .. PageScript.Timeline, .. PageScript.Replay, "report.js"]);
+        var script = PageScript.Of(["page.js", "packed.js", .. PageScript.Timeline, .. PageScript.Replay, "report.js"]);
         return PageTemplate.Fill("report.html", slot => slot switch
         {
-            "title" => Html.Of($"{VerdictWords.Symbol(record.Verdict.Validity)} {record.Plan.Name}{(summary.HasRun ? $" · seed {record.Plan.Seed}" : "")}"),
+            "title" => Html.Of($"{VerdictWords.Symbol(record.Verdict.Validity)} {VerdictSection.NameOf(summary)}"),
             "script-hash" => Html.Trusted(script.Hash),
             "style" => Html.Trusted(PageResource.Read("report.css") + PageResource.Read("replay.css")),
             "verdict" => VerdictSection.Render(summary, hasReplay: replayData is not null, hasLogs: logs.Count > 0),

@@ -12,15 +12,18 @@ public static partial class PageTemplate
     public static string Fill(string file, Func<string, Html> slot) =>
         Slot().Replace(PageResource.Read(file), match => slot(match.Groups[1].Value).ToString());
 
-    /// <summary>A page in the design of a run's report that needs no script: that of a campaign, or of the store.</summary>
+    /// <summary>A page in the design of a run's report: that of a campaign, of a lockstep search, or of the store.</summary>
     /// <param name="links">The addresses and names of the navigation.</param>
-    public static string Overview(string title, IEnumerable<(string Address, string Name)> links, Html main) =>
+    /// <param name="script">Null for a page that runs none.</param>
+    public static string Overview(string title, IEnumerable<(string Address, string Name)> links, PageScript? script, Html main) =>
         Fill("overview.html", slot => slot switch
         {
             "title" => Html.Of($"{title}"),
             "style" => Html.Trusted(PageResource.Read("report.css") + PageResource.Read("overview.css")),
             "nav" => Html.Concat(links.Select(link => Html.Of($"""<a href="{link.Address}">{link.Name}</a> """))),
             "main" => main,
+            "script-source" => Html.Trusted(script is null ? "'none'" : $"'sha256-{script.Hash}'"),
+            "script" => Html.Trusted(script is null ? "" : $"<script type=\"module\">{script.Text}</script>"),
             _ => throw new InvalidOperationException($"overview.html has an unknown slot: {slot}"),
         });
 
@@ -43,6 +46,9 @@ public sealed record PageScript(string Text, string Hash)
 
     /// <summary>The files of the timeline.</summary>
     public static readonly IReadOnlyList<string> Timeline = ["operations.js", "window.js", "painter.js", "timeline.js", "hands.js", "keys.js", "controls.js"];
+
+    /// <summary>The script of a report that has neither a timeline nor a replay.</summary>
+    public static PageScript Overview => Of("page.js", "coverage.js");
 
     public static PageScript Of(params IEnumerable<string> files)
     {

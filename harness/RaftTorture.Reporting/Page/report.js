@@ -29,6 +29,13 @@ function whenNear(id, open) {
   }, { rootMargin: '600px' }).observe(section);
 }
 
+// A link gives the focus to its section, which passes it on to the part that has the keys.
+function passFocus(id, part) {
+  document.getElementById(id)?.addEventListener('focus', () => part.focus({ preventScroll: true }));
+}
+
+passFocus('timeline', document.getElementById('timeline-canvas'));
+passFocus('watch', replay);
 walk(openTimeline);
 control(openTimeline);
 whenNear('timeline', openTimeline);

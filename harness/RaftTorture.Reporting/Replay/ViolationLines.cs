@@ -31,9 +31,16 @@ public static partial class ViolationLines
             if (row.EndedNs is null)
                 continue;
             var answer = row.Completion!;
-            yield return (answer.TimeNs, Request("Answered", answer.Node, answer.F == "read" ? answer.Value.Shown() : "done"));
+            yield return (answer.TimeNs, Response(answer, row.Part == OperationRole.Impossible));
             yield return (answer.TimeNs, new TraceWorld("Caption") { Words = row.Part == OperationRole.Impossible ? Verdict(answer, violation) : $"{Client(answer)}: {row.Operation}." });
         }
+    }
+
+    private static TraceWorld Response(HistoryEvent answer, bool isWrong)
+    {
+        var isOk = answer.Type == EventType.Ok;
+        var text = !isOk ? "failed" : answer.F == "read" ? answer.Value.Shown() : "done";
+        return Request(isWrong ? "AnsweredWrongly" : isOk ? "Answered" : "Refused", answer.Node, text);
     }
 
     private static string Question(CoreRow row, Violation violation)

@@ -6,9 +6,10 @@ namespace RaftTorture.Reporting.Replay;
 /// <summary>Nodes that are down or paused, links that are cut, requests of clients, and captions.</summary>
 internal sealed class WorldEvents
 {
-    private const int Down = 0;
-    private const int Paused = 1;
-    private const int Cut = 2;
+    private const int Down = 0, Paused = 1, Cut = 2;
+
+    /// <summary>In the order of <c>requestKinds</c> in <c>recording.js</c>.</summary>
+    private static readonly string[] RequestKinds = ["Asked", "Answered", "Refused", "AnsweredWrongly"];
 
     /// <summary>Lasts until the end of the replay.</summary>
     private const long Open = -1;
@@ -33,8 +34,8 @@ internal sealed class WorldEvents
     {
         if (told.Name == "State")
             Change(told, atUs, node);
-        else if (told.Name is "Asked" or "Answered")
-            _requests.Add([atUs, node(told.Node ?? "0"), told.Name == "Asked" ? 0 : 1, text(told.Text ?? "")]);
+        else if (Array.IndexOf(RequestKinds, told.Name) is >= 0 and var kind)
+            _requests.Add([atUs, node(told.Node ?? "0"), kind, text(told.Text ?? "")]);
         else if (told.Words is { } words)
             _captions.Add([atUs, text(words)]);
     }

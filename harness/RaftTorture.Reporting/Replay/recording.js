@@ -2,6 +2,7 @@
 const slowNetworkUs = 5_000;
 const mostDrawn = 200;
 const mostFlightsSeen = 1_000;
+const requestKinds = ['asked', 'done', 'refused', 'wrong'];
 
 class Recording {
   constructor({ texts, columns }) {
@@ -19,7 +20,7 @@ class Recording {
     this.flights = table('at', 'took', 'from', 'to', 'type', 'term', 'index', 'logTerm', 'entries', 'commit', 'reject');
     this.troubles = table('at', 'until', 'kind', 'node', 'to');
     this.captions = table('at', 'text');
-    this.requests = table('at', 'node', 'isAnswer', 'text');
+    this.requests = table('at', 'node', 'kind', 'text');
     this.byNode = new Map(this.nodes.map(node => [node, {
       moments: rowsOf(this.moments, node), entries: rowsOf(this.entries, node), timers: rowsOf(this.timers, node),
     }]));
@@ -104,11 +105,11 @@ class Recording {
 
   // A request is shown before the server has it, and an answer after the server has sent it.
   requestsAt(time) {
-    const { at, node, isAnswer, text } = this.requests;
+    const { at, node, kind, text } = this.requests;
     const found = [];
     for (let row = 0; row < at.length; row++) {
-      const part = (time - at[row]) / this.usualFlight + (isAnswer[row] ? 0 : 1);
-      if (part >= 0 && part < 1) found.push({ row, node: node[row], isAnswer: isAnswer[row] === 1, text: this.texts[text[row]], part });
+      const part = (time - at[row]) / this.usualFlight + (requestKinds[kind[row]] === 'asked' ? 1 : 0);
+      if (part >= 0 && part < 1) found.push({ node: node[row], kind: requestKinds[kind[row]], text: this.texts[text[row]], part });
     }
     return found;
   }

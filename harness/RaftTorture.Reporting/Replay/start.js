@@ -4,6 +4,7 @@ const choices = [...document.querySelectorAll('[data-recording]')];
 async function open(id) {
   const recording = await recordingOf(id);
   player.open(recording, Pace.of(recording));
+  player.root.focus({ preventScroll: true });
   for (const choice of choices) {
     choice.setAttribute('aria-pressed', choice.dataset.recording === id);
     choice.classList.remove('next');

@@ -29,7 +29,7 @@ public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
     /// <summary>For an activity, the number of steps at which each possible fault was seen to take effect.</summary>
     public IReadOnlyDictionary<string, int> Accidents { get; init; } = new Dictionary<string, int>();
 
-    /// <summary>For an activity, whether the time was up before all its single-fault tests had run.</summary>
+    /// <summary>For an activity, whether some of its fault classes are not covered.</summary>
     public bool IsPartial { get; init; }
 
     public override string Name => Id;

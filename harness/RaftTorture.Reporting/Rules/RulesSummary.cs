@@ -106,9 +106,9 @@ internal static class RulesPage
     public static string Render(RunRecord record, IReadOnlyList<SweepRow> rows, IReadOnlyList<(string Address, string Text)> related)
     {
         var validity = record.Verdict.Validity;
-        var (heading, subject, why, count) =
-            rows[0] is RuleRow ? ("Rules", "rule", "why", "trials") : ("Activities", "activity", "what was tried", "episodes");
-        return PageTemplate.Overview($"{VerdictWords.Symbol(validity)} {record.Plan.Name}", [.. related, ("#rules", heading)], Html.Of(
+        var (heading, subject, why) = rows[0] is RuleRow ? ("Rules", "rule", "why") : ("Activities", "activity", "what was tried");
+        var title = $"{VerdictWords.Symbol(validity)} {record.Plan.Name}";
+        return PageTemplate.Overview(title, [.. related, ("#rules", heading)], PageScript.Overview, Html.Of(
             $"""
             <header class="verdict {VerdictWords.Word(validity)}">
               <p class="eyebrow">{record.Plan.Name}</p>
@@ -120,7 +120,7 @@ internal static class RulesPage
             <section id="rules">
               <h2>{heading}</h2>
               <table class="rules">
-                <thead><tr><th>{subject}</th><th>result</th><th>{why}</th><th>{count}</th></tr></thead>
+                <thead><tr><th>{subject}</th><th>result</th><th>{why}</th><th>tests</th></tr></thead>
                 <tbody>{RulesSummary.InTable(rows).Select(Row)}</tbody>
               </table>
             </section>
@@ -145,7 +145,7 @@ internal static class RulesPage
           <td>{row.Description} <span class="muted">{row.Name}{(row.Source is "" ? "" : "; ")}{row.Source}</span></td>
           <td class="{VerdictWords.Word(row.Validity)}">{VerdictWords.Symbol(row.Validity)} {row.Word}</td>
           <td>{row.Why}</td>
-          <td>{row.Trials}</td>
+          <td class="count">{row.Trials}</td>
         </tr>
         """);
 }

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Markup;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Rules;
@@ -16,7 +17,7 @@ internal sealed partial class StorySection
     /// <summary>With at least this many deliveries in each direction, the traffic between two nodes is folded into one row.</summary>
     private const int MinRoundTrips = 4;
 
-    private const int Width = 540, RowHeight = 22, ArrowHeight = 8, LineHeight = 14, MaxLogLines = 4, MaxLogChars = 88;
+    private const int Width = 540, RowHeight = 22, ArrowHeight = 8, MaxLogLines = 4;
 
     private readonly string[] _nodes;
     private readonly HashSet<string> _leaders = [];
@@ -106,22 +107,16 @@ internal sealed partial class StorySection
     private static string More(LockstepMove[] row) => row.Length > 1 ? $" +{row.Length - 1}" : "";
 
     /// <summary>Selects the node log lines to show for a row. <c>moves.jsonl</c> has all lines of each move.</summary>
-    /// <remarks>Of lines that differ only in numbers, the last is shown. Rare ones come first, so that heartbeats hide nothing.</remarks>
+    /// <remarks>Of lines that differ only in numbers, the last is shown. Errors come first, and then the rare ones.</remarks>
     private static List<string> LogOf(LockstepMove[] row)
     {
         var all = row.SelectMany(move => move.Log ?? []).ToList();
         if (all.Count <= MaxLogLines)
             return all;
-        var shown = all.Index().GroupBy(line => Number().Replace(line.Item, "")).OrderBy(same => same.Count()).Take(MaxLogLines - 1)
+        var shown = all.Index().GroupBy(line => Number().Replace(line.Item, ""))
+            .OrderBy(same => (-LoggedError.Rank(same.Last().Item), same.Count())).Take(MaxLogLines - 1)
             .Select(same => same.Last()).OrderBy(line => line.Index).Select(line => line.Item).ToList();
         return [.. shown, $"… and {all.Count - shown.Count} more lines"];
-    }
-
-    /// <summary>Draws a log line without its timestamp, to save space. The tooltip has the whole line.</summary>
-    private static Html LogLine(string line, int bottom)
-    {
-        var shown = VisibleText.Of(Timestamp().Replace(line, " ", 1), MaxLogChars);
-        return Html.Of($"""<text class="logged" x="2" y="{bottom - 3}"><title>{line}</title>{shown}</text>""");
     }
 
     [GeneratedRegex(@"(?<=^\S+:) \[?(\d{4}[-/]\d\d[-/]\d\d[T ])?\d\d:\d\d:\d\d\S* +", RegexOptions.CultureInvariant)]
@@ -147,8 +142,8 @@ internal sealed partial class StorySection
             if (hasMessages)
                 blocks.AddRange([EndDrawing(), Messages(row)]);
             Draw(hasMessages ? ArrowHeight : RowHeight, bottom => Row(row, bottom, hasMessages ? "" : Label(row)));
-            foreach (var line in LogOf(row))
-                Draw(LineHeight, bottom => LogLine(line, bottom));
+            if (LogOf(row) is [_, ..] lines)
+                blocks.AddRange([EndDrawing(), Logged(lines)]);
         }
 
         Draw(RowHeight, _ => Html.Empty);
@@ -179,10 +174,19 @@ internal sealed partial class StorySection
         return Html.Of(
             $"""
             <div class="messages {ClassOf(row)}" style="--before: {middle}fr; --after: {Width - middle}fr">
-            <svg viewBox="0 0 {Width} 1" preserveAspectRatio="none" aria-hidden="true">{Lanes(0, 1)}</svg>
-            {ArrowLabel.Render(row, Label(row), _quoted)}</div>
+            {StretchedLanes()}{ArrowLabel.Render(row, Label(row), _quoted)}</div>
             """);
     }
+
+    /// <summary>Shows log lines as text that wraps, because the message may follow a long prefix. Timestamps are left out.</summary>
+    private Html Logged(List<string> lines) => Html.Of(
+        $"""
+        <div class="messages logged">{StretchedLanes()}
+        {lines.Select(line => Html.Of($"<p><span>{Timestamp().Replace(line, " ", 1)}</span></p>"))}</div>
+        """);
+
+    private Html StretchedLanes() =>
+        Html.Of($"""<svg viewBox="0 0 {Width} 1" preserveAspectRatio="none" aria-hidden="true">{Lanes(0, 1)}</svg>""");
 
     private Html[] Lanes(int y, int height) =>
     [

@@ -14,7 +14,7 @@ public static class FactsSection
           <h2>Figures</h2>
           <dl class="figures">{Figures(summary)}</dl>
           <h3>{(summary.HasRun ? "Repeat this run" : "Check it again")}</h3>
-          <pre class="command" tabindex="0"><code>{RepeatCommand.ForClone(summary.Record)}</code></pre>
+          <pre class="command"><code>{RepeatCommand.ForClone(summary.Record)}</code></pre>
           <div class="columns">
             {Outcomes(summary)}
             {Environment(summary)}
@@ -28,7 +28,7 @@ public static class FactsSection
         $"""
         <section id="facts">
           <h2>Repeat this test</h2>
-          <pre class="command" tabindex="0"><code>{RepeatCommand.ForClone(summary.Record)}</code></pre>
+          <pre class="command"><code>{RepeatCommand.ForClone(summary.Record)}</code></pre>
           {Environment(summary)}
         </section>
 

@@ -1,5 +1,7 @@
 using RaftTorture.Reporting.Markup;
+using RaftTorture.Reporting.Page;
 using RaftTorture.Reporting.Summaries;
+using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Reporting.Sections;
 
@@ -29,11 +31,12 @@ public static class LogsSection
     private static Html Log(LogExcerpt log, bool isOpen) => Html.Of(
         $"""
         <details class="log"{(isOpen ? Html.Trusted(" open") : Html.Empty)}>
-          <summary><b>{log.Node}</b> <small>from line {log.FirstLine} of <a href="{Uri.EscapeDataString(log.File).Replace("%2F", "/", StringComparison.Ordinal)}">{log.File}</a></small></summary>
+          <summary><b>{log.Node}</b>
+            <small>from line {log.FirstLine} of <a href="{PageTemplate.Address(log.File)}">{log.File}</a></small></summary>
           <pre tabindex="0">{log.Before.Select(Line)}<hr aria-label="This moment">{log.After.Select(Line)}</pre>
         </details>
 
         """);
 
-    private static Html Line(string line) => Html.Of($"{VisibleText.Of(line, MostOfLine)}\n");
+    private static Html Line(string line) => Html.Of($"{VisibleText.Of(LoggedError.Readable(line), MostOfLine)}\n");
 }

@@ -11,7 +11,7 @@ public static class ReplaySection
         ? Html.Empty
         : Html.Of(
             $"""
-            <section id="watch">
+            <section id="watch" tabindex="-1">
               <h2>Replay</h2>
               {Html.Trusted(PageResource.Read("player.html"))}
               <p class="hint">Keys: Space plays and pauses, ← → previous and next event, Home and End first and last. Busy moments play more slowly; the clock shows the time of the run.</p>

@@ -7,16 +7,16 @@ namespace RaftTorture.Reporting.Sections;
 /// <summary>Every operation as a bar, with a row for each client. The page's script draws it.</summary>
 public static class TimelineSection
 {
-    /// <summary>Each row has 10 to 24 pixels, and the axis needs 26. The page sets the height, so that nothing moves when the script draws.</summary>
+    /// <summary>Each row has 10 to 24 pixels, and the axis 40. The page sets the height, so that drawing moves nothing.</summary>
     private static int Height(RunSummary summary)
     {
         var workers = Math.Max(1, summary.Record.Plan.Concurrency);
-        return 26 + (workers * Math.Clamp(480 / workers, 10, 24));
+        return 40 + (workers * Math.Clamp(480 / workers, 10, 24));
     }
 
     public static Html Render(RunSummary summary) => Html.Of(
         $"""
-        <section id="timeline">
+        <section id="timeline" tabindex="-1">
           <h2>Timeline</h2>
           <div class="controls">
             <label>Key <input id="timeline-key" list="timeline-keys" placeholder="all keys" autocomplete="off"></label>
@@ -33,8 +33,11 @@ public static class TimelineSection
             </span>
           </div>
           <canvas id="timeline-canvas" style="height:{Height(summary)}px" tabindex="0" role="application" aria-label="Timeline of operations" aria-describedby="timeline-help"></canvas>
-          <p id="timeline-detail" class="detail" aria-live="polite">Point at an operation, or use the arrow keys.</p>
-          <p id="timeline-help" class="hint">Each row is a client, labelled with its process, which changes after an unknown result. Framed bars contradict each other, the red one is impossible. Solid bars are ok, outlined bars fail, fading bars info (unknown). Drag to move, pinch or Ctrl + wheel to zoom. Keys: ← → previous and next operation, ↑ ↓ another client, + − zoom, 0 whole run.</p>
+          <p id="timeline-detail" class="detail" aria-live="polite">Point at an operation or a fault, or use the arrow keys.</p>
+          <p id="timeline-help" class="hint">Each row is a client, labelled with its process, which changes after an unknown result.
+            Framed bars contradict each other, the red one is impossible. Solid bars are ok, outlined bars fail, fading bars info (unknown).
+            Coloured bands are faults. Drag to move, pinch or Ctrl + wheel to zoom. Keys: ← → previous and next operation,
+            ↑ ↓ another client, Shift + ← → move, + − zoom, 0 whole run.</p>
           <noscript><p>The timeline needs JavaScript. The rest of the page does not.</p></noscript>
           {TimelineData.Render(summary, "timeline-data")}
         </section>

@@ -6,6 +6,7 @@ using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Violations;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Sections;
@@ -21,7 +22,7 @@ public static class VerdictSection
         return Html.Of(
             $"""
             <header class="verdict {word}">
-              <p class="eyebrow">{Eyebrow(summary)}</p>
+              <p class="eyebrow">{NameOf(summary)}</p>
               <h1><span class="symbol" aria-hidden="true">{VerdictWords.Symbol(verdict.Validity)}</span> {word}</h1>
               <p class="sentence">{headline.Lead}</p>
               {Pictures(summary)}
@@ -31,6 +32,15 @@ public static class VerdictSection
             </header>
             {(verdict.Validity == Validity.Valid ? Tested(summary) : Html.Empty)}
             """);
+    }
+
+    /// <summary>Names the test. The default name of a run already ends with its workload.</summary>
+    internal static string NameOf(RunSummary summary)
+    {
+        var plan = summary.Record.Plan;
+        var operation = plan.Operation is null ? "" : $"{plan.Operation} test · ";
+        var workload = plan.Name.EndsWith($"-{plan.Workload}", StringComparison.Ordinal) ? "" : $" · {plan.Workload}";
+        return $"{operation}{plan.Name}{workload}{(summary.HasRun ? $" · seed {plan.Seed}" : "")}";
     }
 
     /// <summary>The violation whose diagram the header shows. A lockstep test has none there, because its timeline comes first.</summary>
@@ -47,14 +57,6 @@ public static class VerdictSection
     private static Html Contradiction(Violation violation, RunSummary summary) =>
         Html.Of($"<h2>These operations contradict each other</h2>{CoreDiagram.Render(violation, summary.Record.History)}");
 
-    /// <summary>The default name of a run ends with its workload.</summary>
-    private static string Eyebrow(RunSummary summary)
-    {
-        var plan = summary.Record.Plan;
-        var workload = plan.Name.EndsWith($"-{plan.Workload}", StringComparison.Ordinal) ? "" : $" · {plan.Workload}";
-        return $"{plan.Name}{workload}{(summary.HasRun ? $" · seed {plan.Seed}" : "")}";
-    }
-
     /// <summary>A crash is shown with the last lines of the node's log, which are easier to read below each other.</summary>
     private static Html Example(Headline headline) => Html.Concat(
     [
@@ -65,7 +67,7 @@ public static class VerdictSection
     ]);
 
     private static Html LogLine(string line, Headline headline) =>
-        line == headline.ErrorLine ? Html.Of($"<b>{line}</b>\n") : Html.Of($"{line}\n");
+        line == headline.ErrorLine ? Html.Of($"<b>{LoggedError.Readable(line)}</b>\n") : Html.Of($"{LoggedError.Readable(line)}\n");
 
     /// <summary>A lockstep test has its timeline instead: its faults have no confirmations, and real time says nothing about it.</summary>
     private static Html Moment(RunSummary summary, Headline headline) => Html.Concat(

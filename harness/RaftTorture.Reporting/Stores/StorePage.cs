@@ -24,14 +24,16 @@ public static class StorePage
         IReadOnlyList<StoreEntry> runs, StoreFilter filter, params IReadOnlyList<(StoreEntry Campaign, FindingLife Life)> lives)
     {
         StoreEntry[] shown = [.. runs.Where(filter.Takes)];
+        lives = [.. lives.Where(each => filter.Takes(each.Campaign with { Findings = [each.Life.Signature] }))];
         return Frame("Runs and campaigns", lives.Count == 0 ? [Home] : [Home, ("#findings", "Findings of campaigns")], Html.Of(
             $"""
-            <form class="controls"><input type="search" name="text" value="{filter.Text}" aria-label="text" placeholder="seed, time, words">
+            <form class="controls">
+            <input type="search" name="text" value="{filter.Text}" aria-label="text" placeholder="seed, time, finding">
             {Choice("name", filter.Name, runs.Select(run => run.Name).Distinct().Order(StringComparer.Ordinal))}
             {Choice("verdict", filter.Verdict, Verdicts)} <button>Show</button>
             <span class="muted">{shown.Length} of {runs.Count} runs</span></form>
             <table class="runs"><thead><tr><th>verdict<th>name<th>started, UTC<th>why<th></thead><tbody>
-            {shown.Select(Row)}</tbody></table>
+            {shown.Select(run => Row(run, filter))}</tbody></table>
             {(lives.Count == 0 ? Html.Empty : Findings(lives))}
             """));
     }
@@ -67,16 +69,20 @@ public static class StorePage
 
         """);
 
-    /// <summary>A run without a verdict has no report yet. The page of a campaign can be made at any time.</summary>
-    private static Html Row(StoreEntry run) => Html.Of(
+    /// <summary>A run without a report links to its files.</summary>
+    private static Html Row(StoreEntry run, StoreFilter filter) => Html.Of(
         $"""
         <tr><td class="{StoreFilter.WordOf(run)}">{Verdict(run)}
-        <td>{Link(run is { Validity: null, Seed: not null } ? run.Path : $"{run.Path}/{CampaignPage.FileName}", run.Name)}
-        <small>{(run.Seed is null ? "campaign" : $"seed {run.Seed}")}</small>
+        <td>{Link(run.HasReport ? $"{run.Path}/{CampaignPage.FileName}" : run.Path, run.Name)}
+        <small>{Seeds(run)}{(run.HasReport ? "" : ", no report")}</small>
         <td>{Time(run)}<td>{VisibleText.Of(run.Summary, MaxSummaryLength)}
+        {run.Findings.Where(filter.Matches).Select(finding => Html.Of($"<small>{finding}</small>"))}
         <td>{Link(run.Path, "files")} · <a href="{Address("zip", run.Path)}">zip</a>
 
         """);
+
+    internal static string Seeds(StoreEntry run) =>
+        run.Seed is not null ? $"seed {run.Seed}" : run.FirstSeed is { } first ? $"campaign from seed {first}" : "campaign";
 
     /// <summary>Directories in the store are named after their time, unless the user named them.</summary>
     internal static string Time(StoreEntry run) =>
@@ -97,19 +103,21 @@ public static class StorePage
         """);
 
     private static string Frame(string title, (string, string)[] links, Html body) =>
-        PageTemplate.Overview($"{title} · RaftTorture", links, Html.Of($"<h1>{title}</h1>{body}"));
+        PageTemplate.Overview($"{title} · RaftTorture", links, script: null, Html.Of($"<h1>{title}</h1>{body}"));
 }
 
 /// <summary>Selects runs. An empty field matches all.</summary>
 /// <param name="Name">The full name of the run.</param>
 /// <param name="Verdict">A word of <see cref="VerdictWords"/>, or <c>none</c>.</param>
-/// <param name="Text">A part of the name, time, seed or summary.</param>
+/// <param name="Text">A part of the name, time, seed or summary, or of a finding.</param>
 public sealed record StoreFilter(string Name = "", string Verdict = "", string Text = "")
 {
     public bool Takes(StoreEntry run) =>
         (Name.Length == 0 || run.Name == Name)
         && (Verdict.Length == 0 || WordOf(run) == Verdict)
-        && $"{run.Path} {StorePage.Time(run)} {run.Seed} {run.Summary}".Contains(Text, StringComparison.OrdinalIgnoreCase);
+        && (Matches($"{run.Path} {StorePage.Time(run)} {StorePage.Seeds(run)} {run.Summary}") || run.Findings.Any(Matches));
+
+    internal bool Matches(string text) => text.Contains(Text, StringComparison.OrdinalIgnoreCase);
 
     public static string WordOf(StoreEntry run) => run.Validity is { } validity ? VerdictWords.Word(validity) : "none";
 }

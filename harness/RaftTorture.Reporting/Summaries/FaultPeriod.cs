@@ -29,6 +29,9 @@ public sealed record FaultPeriod(FaultKind Kind, string Description, long StartN
     /// <summary>The description, with groups of nodes in place of links where that says the same.</summary>
     public string ShortDescription => LinkWords.Shorten(Description, Links);
 
+    /// <summary>Such as "kill n3". It says so if the fault was not seen to take effect.</summary>
+    internal string Name => $"{Kind.Word()} {ShortDescription}".TrimEnd() + (IsConfirmed ? "" : " (not confirmed)");
+
     /// <summary>Whether it involves one of some nodes. A transfer, a packet fault, or a fault without nodes may involve any.</summary>
     /// <remarks>
     /// Every node is on one side of a partition. So it counts only if it lies between two of these nodes, leaves one of them

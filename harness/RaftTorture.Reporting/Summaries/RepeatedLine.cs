@@ -26,7 +26,7 @@ public sealed partial record RepeatedLine(string Node, Repetitions All, Repetiti
         var tallies = new Dictionary<(string Shape, string Node), Tally>();
         foreach (var line in WithoutStackTraces(lines))
         {
-            var text = LogPatterns.Shorten(line.Text);
+            var text = LogPatterns.Quote(line.Text);
             ref var tally = ref CollectionsMarshal.GetValueRefOrAddDefault(tallies, (ShapeOf(text), line.Node), out _);
             tally = tally.Add(new Repetitions(text, line.Number, 1, line.TimeNs, line.TimeNs));
         }

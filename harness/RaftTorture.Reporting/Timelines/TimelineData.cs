@@ -26,8 +26,10 @@ public static class TimelineData
         var workers = Math.Max(1, summary.Record.Plan.Concurrency);
         table.Add([summary.EndNs / NsPerUs, workers]);
         AddOperations(table, summary.Spans, workers);
-        table.Add(3, [.. summary.Faults.Select(fault =>
-            new[] { table.PositionOf(fault.Kind.Word()), fault.StartNs / NsPerUs, fault.EndNs / NsPerUs })]);
+        table.Add(4, [.. summary.Faults.Select(fault => new[]
+        {
+            table.PositionOf(fault.Kind.Word()), table.PositionOf(fault.Name), fault.StartNs / NsPerUs, fault.EndNs / NsPerUs,
+        })]);
         table.Add([.. summary.Record.Leaders.Select(leader => leader.TimeNs / NsPerUs)]);
         table.Add(2, [.. Marks(summary)]);
         return table.Render(id);

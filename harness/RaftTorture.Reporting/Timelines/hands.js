@@ -10,19 +10,22 @@ function handle(timeline) {
   canvas.addEventListener('pointerdown', event => {
     pointers.set(event.pointerId, event.clientX);
     canvas.setPointerCapture(event.pointerId);
-    timeline.select(under(event));
+    const n = under(event);
+    if (n === undefined) timeline.readFaults(event.clientX - left());
+    else timeline.select(n);
   });
 
   canvas.addEventListener('pointermove', event => {
     if (!pointers.has(event.pointerId)) {
       const n = under(event);
-      if (n !== undefined && n !== timeline.selected) timeline.read(n);
+      if (n === undefined) timeline.readFaults(event.clientX - left());
+      else timeline.read(n);
       return;
     }
     const before = spread();
     const movedBy = event.clientX - pointers.get(event.pointerId);
     pointers.set(event.pointerId, event.clientX);
-    if (pointers.size === 1) timeline.look(view.from - movedBy / view.width * view.span, view.span);
+    if (pointers.size === 1) timeline.pan(-movedBy / view.width);
     else if (spread() > 10) timeline.zoom(before / spread(), middle());
   });
 
@@ -33,6 +36,6 @@ function handle(timeline) {
     if (!event.ctrlKey && Math.abs(event.deltaX) <= Math.abs(event.deltaY)) return;
     event.preventDefault();
     if (event.ctrlKey) timeline.zoom(Math.exp(event.deltaY / 200), event.clientX - left());
-    else timeline.look(view.from + event.deltaX / view.width * view.span, view.span);
+    else timeline.pan(event.deltaX / view.width);
   }, { passive: false });
 }

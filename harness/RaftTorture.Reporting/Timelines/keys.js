@@ -10,9 +10,14 @@ const timelineKeys = {
   '0': timeline => timeline.look(0, timeline.view.end),
 };
 
+const shiftedTimelineKeys = {
+  ArrowLeft: timeline => timeline.pan(-0.25),
+  ArrowRight: timeline => timeline.pan(0.25),
+};
+
 function walk(open) {
   document.getElementById('timeline-canvas').addEventListener('keydown', event => {
-    const action = timelineKeys[event.key];
+    const action = (event.shiftKey && shiftedTimelineKeys[event.key]) || timelineKeys[event.key];
     if (event.ctrlKey || event.metaKey || event.altKey || !action) return;
     event.preventDefault();
     open().then(action);

@@ -4,10 +4,11 @@ const outcomes = ['ok', 'fail', 'info', 'open'];
 class Operations {
   constructor({ texts, columns }) {
     [[this.end, this.workers], this.event, this.span, this.worker, this.process, this.start, this.length, this.outcome,
-      this.f, this.key, this.argument, this.result, this.error, this.node, ...this.bands] = columns;
-    const [marked, impossible] = this.bands.splice(-2);
+      this.f, this.key, this.argument, this.result, this.error, this.node] = columns;
+    const [kinds, names, starts, ends, leaders, marked, impossible] = columns.slice(-7);
+    this.faults = Array.from(kinds, (kind, n) => ({ kind: texts[kind], name: texts[names[n]], from: starts[n], to: ends[n] }));
     this.marks = Array.from(marked, (n, row) => ({ n, isImpossible: impossible[row] === 1 }));
-    this.leaders = this.bands.pop();
+    this.leaders = leaders;
     this.texts = texts;
     this.count = this.event.length;
   }
@@ -24,6 +25,10 @@ class Operations {
 
   endOf(n) {
     return this.length[n] < 0 ? this.end : this.start[n] + this.length[n];
+  }
+
+  faultsBetween(start, end) {
+    return this.faults.filter(fault => fault.from <= end && fault.to >= start);
   }
 
   keys() {

@@ -1,7 +1,8 @@
 // Draws the timeline. The time for a frame depends on the number of pixels, not on the number of operations. The colours are Jepsen's.
 const colours = ['#6DB6FE', '#FEB5DA', '#FFAA26', '#cfcfcf'];
 const outlines = ['#6DB6FE', '#FF1E90', '#FFAA26', '#9a9a9a'];
-const axisHeight = 22;
+const namesHeight = 16;
+const axisHeight = 20 + namesHeight;
 
 class Painter {
   constructor(canvas, operations, view) {
@@ -50,13 +51,23 @@ class Painter {
     this.paint.restore();
   }
 
+  // A band has the name of its fault, or else its family, if that fits before the next band.
   drawBands() {
-    const { paint, view, operations } = this;
-    const [kinds, from, to] = operations.bands;
+    const { paint, view } = this;
+    const faults = this.operations.faultsBetween(view.from, view.to);
     paint.globalAlpha = Number(this.ink('--shade')) * 0.75;
-    kinds.forEach((kind, n) => {
-      paint.fillStyle = this.ink(`--${operations.texts[kind]}`);
-      paint.fillRect(view.x(from[n]), axisHeight, Math.max(1, view.x(to[n]) - view.x(from[n])), this.height);
+    for (const { kind, from, to } of faults) {
+      paint.fillStyle = this.ink(`--${kind}`);
+      paint.fillRect(view.x(from), axisHeight - namesHeight, Math.max(1, view.x(to) - view.x(from)), this.height);
+    }
+    paint.globalAlpha = 1;
+    paint.fillStyle = this.ink('--ink');
+    paint.textAlign = 'left';
+    faults.forEach(({ name, from }, n) => {
+      const left = Math.max(gutter, view.x(from)) + 3;
+      const room = view.x(faults[n + 1]?.from ?? view.to) - left;
+      const text = [name, name.split(' ')[0]].find(each => paint.measureText(each).width <= room);
+      if (text) paint.fillText(text, left, axisHeight - namesHeight / 2);
     });
   }
 

@@ -33,15 +33,39 @@ class Timeline {
     this.redraw();
   }
 
-  zoom(factor, pixel) {
+  // Zooms around a pixel. Without one, it zooms around the selected operation if that is in view, and else around the middle.
+  zoom(factor, pixel = this.selectedPixel()) {
     this.view.zoom(factor, pixel);
     this.redraw();
   }
 
+  selectedPixel() {
+    const { operations, view, selected } = this;
+    if (selected < 0) return undefined;
+    const [start, end] = [Math.max(view.from, operations.start[selected]), Math.min(view.to, operations.endOf(selected))];
+    return start <= end ? view.x((start + end) / 2) : undefined;
+  }
+
+  // Moves the view by a share of its width.
+  pan(share) {
+    this.look(this.view.from + share * this.view.span, this.view.span);
+  }
+
+  // Names the faults at a pixel, if there are any. The narrowest band can be hit too.
+  readFaults(pixel) {
+    const faults = this.operations.faultsBetween(this.view.timeAt(pixel - 2), this.view.timeAt(pixel + 2));
+    if (faults.length > 0) this.detail.textContent = faults.map(describeFault).join('\n');
+  }
+
+  describe(n) {
+    const faults = this.operations.faultsBetween(this.operations.start[n], this.operations.endOf(n));
+    return describeOperation(this.operations.at(n)) + (faults.length > 0 ? `\nduring ${faults.map(describeFault).join('; ')}` : '');
+  }
+
   read(n) {
+    if (n !== this.selected) this.redraw();
     this.selected = n;
-    this.detail.textContent = describe(this.operations.at(n));
-    this.redraw();
+    this.detail.textContent = this.describe(n);
   }
 
   select(n) {
@@ -86,12 +110,15 @@ class Timeline {
     const length = Math.max(end - start, 1000) * (this.shown.length === 1 ? 12 : 1.4);
     this.look((start + end) / 2 - length / 2, length);
     this.read(this.shown[0]);
-    this.detail.textContent = this.shown.toSorted((a, b) => a - b).map(n => describe(operations.at(n))).join('\n');
-    this.canvas.focus({ preventScroll: true });
+    this.detail.textContent = this.shown.toSorted((a, b) => a - b).map(n => this.describe(n)).join('\n');
   }
 }
 
-function describe({ f, key, argument, result, error, node, outcome, event, process, start, length }) {
+function describeFault({ name, from, to }) {
+  return `${name}, ${momentText(from, 1000)} to ${momentText(to, 1000)}`;
+}
+
+function describeOperation({ f, key, argument, result, error, node, outcome, event, process, start, length }) {
   const asked = [f, key, argument].filter(part => part !== null).join(' ');
   const got = [result, error].filter(part => part !== null).join(', ');
   const took = length < 0 ? 'never ended' : `${(length / 1000).toFixed(3)} ms`;

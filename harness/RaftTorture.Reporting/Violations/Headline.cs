@@ -60,8 +60,8 @@ public sealed record Headline(string Lead, (string Which, string Sentence)? Exam
     /// <summary>Returns the headline as one line.</summary>
     public override string ToString() =>
         Lead + (Example is var (which, sentence) ? $"; {which}: {sentence}" : "")
-        + (LogTail.Count > 1 && ErrorLine is { } error ? $"; it logged: {error}"
-            : LogTail.Count == 0 ? "" : $"; {LoggedError.QuoteTail(LogTail)}");
+        + (LogTail.Count > 1 && ErrorLine is { } error ? $"; it logged: {LoggedError.Readable(error)}"
+            : LogTail.Count == 0 ? "" : $"; {LoggedError.QuoteTail(LogTail.Select(LoggedError.Readable))}");
 
     /// <summary>
     /// Returns the chain from an invalid verdict down to the part that decided it. Each step takes the invalid part with the same summary,

@@ -35,14 +35,19 @@ public static class RunStore
     {
         var (time, name) = (Path.GetFileName(directory), Path.GetFileName(Path.GetDirectoryName(directory)!));
         var (validity, summary) = VerdictOf(Path.Combine(directory, "results.json"));
-        return new StoreEntry($"{name}/{time}", name, time, validity, summary, SeedOf(Path.Combine(directory, "plan.yaml")));
+        var campaign = Path.Combine(directory, "campaign.json");
+        return new StoreEntry($"{name}/{time}", name, time, validity, summary, ValueIn(Path.Combine(directory, "plan.yaml"), "seed: "))
+        {
+            FirstSeed = long.TryParse(ValueIn(campaign, "    \"firstSeed\": ")?.TrimEnd(','), out var first) ? first : null,
+            HasReport = File.Exists(campaign) || File.Exists(Path.Combine(directory, "report.html")),
+        };
     }
 
-    private static string? SeedOf(string plan)
+    /// <summary>Returns the rest of the first line that has a prefix; null if there is no such line or file.</summary>
+    public static string? ValueIn(string file, string prefix)
     {
-        const string seed = "seed: ";
-        var lines = File.Exists(plan) ? BoundedLineReader.ReadCut(plan) : [];
-        return lines.FirstOrDefault(line => line.StartsWith(seed, StringComparison.Ordinal))?[seed.Length..];
+        var lines = File.Exists(file) ? BoundedLineReader.ReadCut(file) : [];
+        return lines.FirstOrDefault(line => line.StartsWith(prefix, StringComparison.Ordinal))?[prefix.Length..];
     }
 
     /// <summary>Reads the first <c>validity</c> and <c>summary</c> of the file, which belong to the verdict of the whole run.</summary>

@@ -14,6 +14,11 @@ public static partial class LoggedError
 
     private static readonly string[] MessageFields = ["msg", "message", "@message", "Message", "error", "err"];
 
+    private static readonly string[] LevelFields = ["level", "@level", "severity", "LogLevel"];
+
+    /// <summary>The fields that a quoted line omits. The report says when it was logged, and the log has the rest.</summary>
+    private static readonly string[] RoutineFields = ["ts", "time", "timestamp", "@timestamp", "caller", "@caller", "stacktrace"];
+
     private static readonly string[] Signals =
     [
         "SIGHUP", "SIGINT", "SIGQUIT", "SIGILL", "SIGTRAP", "SIGABRT", "SIGBUS", "SIGFPE", "SIGKILL", "SIGUSR1", "SIGSEGV", "SIGUSR2",
@@ -83,8 +88,31 @@ public static partial class LoggedError
         return $"{subject} {what}{how}{(place is null ? "" : $" in {place}")}{circumstances}{(error == "" ? "." : $": {error}")}";
     }
 
-    /// <summary>The message and the error of a line of JSON, without its other fields. Any other line stays as it is.</summary>
-    internal static string Readable(string line) => FromJson(line, MessageFields) ?? line;
+    /// <summary>
+    /// Rewrites a line of JSON as its level, its message and then its other fields, so that a cut spares the message. Any other line stays
+    /// as it is.
+    /// </summary>
+    internal static string Readable(string line)
+    {
+        if (FromJson(line, MessageFields) is not { } message)
+            return line;
+        try
+        {
+            using var json = JsonDocument.Parse(line);
+            var fields = json.RootElement.EnumerateObject().SelectMany(Flatten).ToList();
+            var level = fields.Where(field => LevelFields.Contains(field.Name)).Select(field => $"{field.Value}");
+            var others = fields.ExceptBy([.. MessageFields, .. LevelFields, .. RoutineFields], field => field.Name)
+                .Select(field => $"{field.Name}={field.Value.GetRawText()}");
+            return string.Join(' ', [.. level, message, .. others]).ReplaceLineEndings(" ");
+        }
+        catch (InvalidOperationException)
+        {
+            return message; // A field has an escape that is no character.
+        }
+
+        static JsonProperty[] Flatten(JsonProperty field) =>
+            field is { Name: "fields", Value.ValueKind: JsonValueKind.Object } ? [.. field.Value.EnumerateObject()] : [field];
+    }
 
     /// <summary>The lines of the stack in a line of JSON, as zap writes it; empty if there is none.</summary>
     internal static string[] StackOf(string line) => FromJson(line, ["stacktrace"])?.Split('\n') ?? [];

@@ -135,7 +135,7 @@ public static partial class LogsVerdict
 
     private static string Place(LogLine line) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{line.TimeNs / 1e9:0.000} s, in line {line.Number} of nodes/{line.Node}/node.log: {LogPatterns.Shorten(line.Text)}");
+        $"{line.TimeNs / 1e9:0.000} s, in line {line.Number} of nodes/{line.Node}/node.log: {LogPatterns.Quote(line.Text)}");
 
     private static string Lines(long count) => count == 1 ? "1 line" : string.Create(CultureInfo.InvariantCulture, $"{count:N0} lines");
 

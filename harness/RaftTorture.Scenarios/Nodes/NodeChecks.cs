@@ -89,6 +89,9 @@ public static class LogPatterns
         return line.Length <= MaxQuoted ? line : $"{line[..(char.IsHighSurrogate(line[MaxQuoted - 1]) ? MaxQuoted - 1 : MaxQuoted)]}…";
     }
 
+    /// <summary>A log line as reports quote it: short, and with its message first if it is JSON.</summary>
+    internal static string Quote(string line) => Shorten(LoggedError.Readable(line));
+
     /// <summary>Matches the errors that every node sees when a peer or a client is down or cut off.</summary>
     public static Regex LostConnection() => CrashReport.LostConnection();
 }

@@ -59,6 +59,9 @@ public sealed record RunRecord(
     /// <summary>The value of <see cref="Lateness"/>; 0 if there is none.</summary>
     public int LatePercent => int.TryParse(Environment.FirstOrDefault(entry => entry.Key == Lateness).Value, out var share) ? share : 0;
 
+    /// <summary>The value of <see cref="SystemVersion"/>; null if there is none.</summary>
+    internal string? TestedVersion => Environment.FirstOrDefault(entry => entry.Key == SystemVersion).Value;
+
     /// <summary>The value of <see cref="Snapshots"/>; null if there is none.</summary>
     internal int? SnapshotCount =>
         int.TryParse(Environment.FirstOrDefault(entry => entry.Key == Snapshots).Value, out var count) ? count : null;
@@ -133,4 +136,14 @@ public enum Phase
 /// <param name="Validity">The verdict; null if the run is still running or ended before it was checked.</param>
 /// <param name="Summary">The verdict's summary.</param>
 /// <param name="Seed">Null for a campaign, which has many.</param>
-public sealed record StoreEntry(string Path, string Name, string Time, Validity? Validity, string Summary, string? Seed);
+public sealed record StoreEntry(string Path, string Name, string Time, Validity? Validity, string Summary, string? Seed)
+{
+    /// <summary>The seed with which a campaign began; null for a run, and if its plan cannot be read.</summary>
+    public long? FirstSeed { get; init; }
+
+    /// <summary>Whether its page can be shown. That of a campaign can be made at any time.</summary>
+    public bool HasReport { get; init; }
+
+    /// <summary>The id and the title of each of its findings; empty unless they were searched.</summary>
+    public IReadOnlyList<string> Findings { get; init; } = [];
+}

@@ -150,7 +150,7 @@ public sealed record TraceEntry(long Index, long Term, string? Kind)
 public sealed record TracePosition(long Index, long Term);
 
 /// <summary>The <c>world</c> part of a line: what no node can know.</summary>
-/// <param name="Name"><c>State</c>, <c>Asked</c>, <c>Answered</c>, or an event with <see cref="Words"/>. Others are not shown.</param>
+/// <param name="Name"><c>State</c>, a request or a response, or an event with <see cref="Words"/>. Others are not shown.</param>
 public sealed record TraceWorld(string Name)
 {
     /// <summary>In a state: the nodes that are down.</summary>

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
-using System.Text.RegularExpressions;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Masking;
@@ -14,7 +13,7 @@ namespace RaftTorture.Worlds.Nodes;
 /// Lines that cannot be written, for example because the disk is full, are dropped, and the loss is reported. The node continues, and its output must still be
 /// read.
 /// </remarks>
-internal sealed partial class NodeLog : IDisposable
+internal sealed class NodeLog : IDisposable
 {
     /// <summary>The prefix of the line that the harness adds when a process has exited.</summary>
     public const string EndOf = "-- process ";
@@ -35,7 +34,7 @@ internal sealed partial class NodeLog : IDisposable
 
     /// <summary>
     /// For how many lines a logged panic or error is remembered as the likely reason for an exit. The reason is near the end of the log,
-    /// but a usage text or the stacks of all threads may follow it.
+    /// but a usage text may follow it. Stack frames do not count, because every thread may print its stack.
     /// </summary>
     private const int MaxLinesAfterPanic = 5_000, MaxLinesAfterError = 100;
 
@@ -121,7 +120,7 @@ internal sealed partial class NodeLog : IDisposable
                     ? [reason, "...", _tail.Last()]
                     : [.. _tail.TakeLast(2)];
                 return lines is [] ? "its log is empty"
-                    : $"{LoggedError.QuoteTail(lines.Select(LoggedError.Readable).Select(LogPatterns.Shorten))}; see {_path}";
+                    : $"{LoggedError.QuoteTail(lines.Select(LogPatterns.Quote))}; see {_path}";
             }
         }
     }
@@ -193,7 +192,7 @@ internal sealed partial class NodeLog : IDisposable
 
             (var line, begun) = (Add(begun + read), "");
             if (move >= 0 && LinesOfMoves.Count < MaxLinesOfMoves)
-                LinesOfMoves.Enqueue((move, LogPatterns.Shorten(line)));
+                LinesOfMoves.Enqueue((move, LogPatterns.Quote(line)));
         }
 
         if (begun.Length > 0)
@@ -212,15 +211,6 @@ internal sealed partial class NodeLog : IDisposable
     }
 
     private static bool IsOwn(string line) => OwnLines.Any(start => line.StartsWith(start, StringComparison.Ordinal));
-
-    /// <summary>Whether a line belongs to a stack trace.</summary>
-    private static bool IsStackFrame(string line) => StackFrame().IsMatch(line);
-
-    /// <summary>
-    /// Matches the stack frames of .NET, Java, Node, Python and Go, which has a function on one line and its file on the next.
-    /// </summary>
-    [GeneratedRegex(@"^\s+(at |File \S+, line )|^\t\S+:\d+( |$)|^(created by |goroutine \d+ )|^[\w./-]+\.\S+\(.*\)$|^panic\(|^$")]
-    private static partial Regex StackFrame();
 
     private static string TimesOf(string path) => $"{path}.times";
 
@@ -274,8 +264,12 @@ internal sealed partial class NodeLog : IDisposable
             if (_hasEnded || _lines > _reason.UntilLine)
                 _reason = default; // The error is from an earlier process, or too old.
             _hasEnded = line.StartsWith(EndOf, StringComparison.Ordinal);
-            if (IsStackFrame(line))
+            if (line == "" || StackFrames.IsFrame(LoggedError.Start(line)))
+            {
+                _reason.UntilLine++;
                 return line;
+            }
+
             if (LoggedError.Rank(line) is > 0 and var rank && rank >= _reason.Rank)
                 _reason = (line, rank, _lines + (rank > 1 ? MaxLinesAfterPanic : MaxLinesAfterError));
             _tail.Enqueue(line);

@@ -114,6 +114,21 @@ public sealed class NodeLogTests
         directory.Delete(recursive: true);
     }
 
+    [TestCase("panic: no such entry", "runtime.gopark(0x0?)", 6_000)]
+    [TestCase("thread 'main' panicked at src/log.rs:1:1:", "   1: core::panicking::panic", 9)]
+    public void A_long_stack_dump_does_not_hide_the_panic(string panic, string frame, int frames)
+    {
+        var directory = Directory.CreateTempSubdirectory("raft-torture-log-");
+        using (var log = new NodeLog(Path.Combine(directory.FullName, "node.log")))
+        {
+            foreach (var line in Enumerable.Repeat(frame, frames).Prepend(panic).Concat(Enumerable.Repeat("rax 0x0", 9)))
+                log.Write(line);
+            Assert.That(log.LastLines[0], Is.EqualTo(panic));
+        }
+
+        directory.Delete(recursive: true);
+    }
+
     [Test]
     public void A_stack_trace_does_not_hide_the_exception()
     {

@@ -1,0 +1,120 @@
+using RaftTorture.Campaigns;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
+using RaftTorture.Lockstep.Fuzz;
+
+namespace RaftTorture.Reporting.Campaigns;
+
+/// <summary>Decides what a validation's page says about each test. The picture and the tables show the same cells.</summary>
+internal sealed class CoverageCells(ValidationNews news)
+{
+    private readonly ValidationSummary _outcome = news.Outcome;
+    private readonly HashSet<string> _passedEarlier = [.. news.Nights.SkipLast(1).SelectMany(night => night.PassedTests ?? [])];
+
+    /// <summary>Returns the cell of a rule, an activity or an operation as a whole.</summary>
+    public Cell Whole(SubjectStatus item, Method method)
+    {
+        var failedAs = _outcome.Results[method].Entries.Where(test => test.Subject == item.Name).Select(test => test.Failure?.Id).ToList();
+        var findings = _outcome.Findings.Where(each => failedAs.Contains(each.Id) || PlacesOf(each, method, item.Name).Any()).ToList();
+        var classes = method == Method.Fuzz ? _outcome.Coverage.FaultClasses.Of(item.Name) : null;
+        var state = item switch
+        {
+            _ when findings is not [] || item.Validity == Validity.Invalid => CellState.Failed,
+            { HasPassed: false } => _passedEarlier.Contains(item.Name) ? CellState.Earlier : CellState.Untested,
+            { HasWarning: true } => CellState.Warned,
+            _ => classes?.Covered < classes?.All ? CellState.Partly : CellState.Passed,
+        };
+        return new(item.Name, Fault: null, state, item.Why) { Classes = classes, Findings = findings };
+    }
+
+    /// <summary>Returns a cell for each kind of fault that an activity can have, in the order of the catalog.</summary>
+    public IEnumerable<Cell> ByFault(SubjectStatus activity)
+    {
+        var counted = _outcome.Coverage.FaultClasses.ByFault(activity.Name).ToDictionary();
+        var shown = (
+            from finding in _outcome.Findings
+            from episode in PlacesOf(finding, Method.Fuzz, activity.Name)
+            where Episode.WhyInvalid(episode) is null
+            from fault in Episode.Parse(episode).Faults
+            select (fault.Kind.Class, Finding: finding)).ToLookup(each => each.Class, each => each.Finding);
+        foreach (var fault in FuzzFault.Classes)
+        {
+            var classes = counted.GetValueOrDefault(fault);
+            if (shown.Contains(fault) || activity.FailedFaults?.Contains(fault) is true)
+            {
+                List<Finding> findings = [.. shown[fault].DistinctBy(finding => finding.Id)];
+                yield return new(activity.Name, fault, CellState.Failed, "a test with such a fault failed") { Findings = findings };
+            }
+            else if (classes is not null)
+            {
+                yield return new(activity.Name, fault, StateOf(classes), WhyNot(activity, classes)) { Classes = classes };
+            }
+        }
+    }
+
+    private static CellState StateOf(ClassCoverage classes) => classes switch
+    {
+        { Covered: 0, Earlier: 0 } => CellState.Untested,
+        { Covered: 0 } => CellState.Earlier,
+        _ => classes.Covered < classes.All ? CellState.Partly : CellState.Passed,
+    };
+
+    /// <summary>The rule, the operation or the episodes of one test in which a finding was seen.</summary>
+    private static IEnumerable<string> PlacesOf(Finding finding, Method method, string test) =>
+        from each in finding.Occurrences
+        where each.Case.Method == method && each.Seen.Where.Split(':', ' ')[0] == test
+        select each.Seen.Where;
+
+    private static string? WhyNot(SubjectStatus activity, ClassCoverage classes) => classes.Open == 0 ? null
+        : activity is { LackedTime: true, FailedSetup: null } ? "the time was up"
+        : activity.Why;
+}
+
+internal enum CellState
+{
+    Untested,
+
+    /// <summary>Only an earlier validation has passed it.</summary>
+    Earlier,
+
+    /// <summary>Some of its fault classes are covered, and none of its tests has failed.</summary>
+    Partly,
+    Passed,
+    Warned,
+    Failed,
+}
+
+/// <summary>The result of a rule, an operation, an activity, or one kind of fault in an activity.</summary>
+/// <param name="Fault">Null for the test as a whole.</param>
+/// <param name="Why">The evidence, or the reason for what was not tested; null if the counts say it all.</param>
+internal sealed record Cell(string Test, string? Fault, CellState State, string? Why)
+{
+    public ClassCoverage? Classes { get; init; }
+
+    public IReadOnlyList<Finding> Findings { get; init; } = [];
+
+    /// <summary>The id of its row in the tables.</summary>
+    public string Anchor => $"test-{Test}{(Fault is null ? "" : $"-{Fault}")}".Replace('/', '-').Replace(' ', '-');
+
+    /// <summary>Leads to its only finding, or else to its row.</summary>
+    public string Link => $"#{(Findings is [var only] ? ValidationPage.AnchorOf(only) : Anchor)}";
+
+    /// <summary>Its fault classes, unless its reason has them, and that reason.</summary>
+    public string Text
+    {
+        get
+        {
+            var hasCounts = Classes is { All: > 0 } && !(State == CellState.Failed && Fault is null);
+            string?[] parts = [hasCounts ? $"{Classes}" : null, Why];
+            return string.Join("; ", parts.OfType<string>());
+        }
+    }
+
+    public static string WordOf(CellState state) => state switch
+    {
+        CellState.Untested => "not tested",
+        CellState.Earlier => "passed earlier",
+        CellState.Partly => "partly passed",
+        _ => $"{state}".ToLowerInvariant(),
+    };
+}
