@@ -404,11 +404,13 @@ public sealed class TimekeeperTests
             file = os.open('disk/a', os.O_CREAT | os.O_RDWR); os.write(file, b'12345'); os.fdatasync(file); os.ftruncate(file, 2)
             os.rename('disk/a', 'disk/b\tc'); os.fsync(os.open('disk', os.O_RDONLY)); attempt(os.unlink, 'disk/missing')
             os.write(os.open('disk/b\tc', os.O_CREAT | os.O_RDWR | os.O_TRUNC | os.O_DSYNC), b'1'); os.write(os.pipe()[1], b'1')
+            os.writev(os.open('disk/b\tc', os.O_RDWR), [b'12', b'345'])
             time.sleep(100)
             """);
 
         Assert.That(Calls(), Is.EqualTo([
             "open a", "write a 5", "fdatasync a", "truncate a 2", "rename a b?c", "fsync .", "truncate b?c 0", "sync-write b?c 1",
+            "write b?c 5",
         ]));
     }
 

@@ -202,12 +202,30 @@ static int truncates(const struct thread *t, const registers *r) {
     return r->number == __NR_ftruncate || r->number == __NR_creat || (flags >= 0 && flags & O_TRUNC);
 }
 
+static i64 vector_bytes(const struct thread *t, i64 address, u64 count) {
+    enum { MAX_BUFFERS = 1024 };
+    i64 bytes = 0, length;
+    for (u64 n = 0; n < count && n < MAX_BUFFERS && !read_memory(t->id, address + 16 * n + 8, &length, 8); n++) bytes += length;
+    return bytes;
+}
+
+/* Returns -1 unless the first request of an io_submit is a write. */
+static i64 submitted_bytes(const struct thread *t, const registers *r) {
+    struct iocb block;
+    i64 address;
+    if (read_memory(t->id, r->arg2, &address, 8) || read_memory(t->id, address, &block, sizeof block)) return -1;
+    if (block.aio_lio_opcode == IOCB_CMD_PWRITEV) return vector_bytes(t, block.aio_buf, block.aio_nbytes);
+    return block.aio_lio_opcode == IOCB_CMD_PWRITE ? (i64)block.aio_nbytes : -1;
+}
+
 static void add_to_log(const struct thread *t, const registers *r, const struct disk_call *call, const char *fault) {
     char renamed[PATH_BYTES];
     const char *file = call->kind == FLUSH && !*call->path ? "" : name_in_data(call->path);
     *renamed = 0;
     if (!logs_calls() || !file || !(call->kind || truncates(t, r)) || (call->kind == NAME && !find_new_name(t, r, renamed))) return;
     i64 bytes = r->number == __NR_write || r->number == __NR_pwrite64 ? (i64)r->arg2
+        : is_vector(r) ? vector_bytes(t, r->arg1, r->arg2)
+        : r->number == __NR_io_submit ? submitted_bytes(t, r)
         : is_copy(r) ? copied_bytes(t, *r)
         : r->number == __NR_ftruncate ? (i64)r->arg1 : call->kind ? -1 : 0;
     const char *name = !call->kind ? "truncate" : call->kind == SYNC_WRITE ? "sync-write" : call->name;
