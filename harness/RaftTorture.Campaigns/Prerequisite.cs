@@ -34,7 +34,6 @@ public sealed record Prerequisite(string Id, string Advice, string? AlsoEnables 
         Applied = new("applied", "Add 'applied' under 'leader' in the target file", "whether each node applies all entries")
         {
             Rules = rule => rule.Prerequisites.HasFlag(RulePrerequisites.Applied),
-            Activities = activity => activity.NeedsApplied,
         },
         Members = Command("members", "'voters' under 'leader', then 'remove' and 'add'", Commands.Remove, kind: null),
         Snapshot = Command(Commands.Snapshot, "'snapshot' under 'leader', then 'snapshot'", Commands.Snapshot, FaultKind.Snapshot),

@@ -368,6 +368,42 @@ internal sealed class EpisodeTableTests
         Assert.That(RunEpisodes(blind.With("S13"), episode, blind).Verdict.Validity, Is.EqualTo(Validity.Invalid));
     }
 
+    [TestCase("members/join")]
+    [TestCase("members/grow")]
+    [TestCase("members/deposed")]
+    [TestCase("large-state/join-snapshot mib=1")]
+    public void Membership_changes_need_no_applied_index(string episode)
+    {
+        var (verdict, trial, _) = RunEpisodes(Operated with { ReportsApplied = false }, episode);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+        Assert.That(trial.Outcomes.Single().Steps.Select(each => each.Step.Kind), Does.Contain(StepKind.Disk).And.Contain(StepKind.End));
+    }
+
+    [Test]
+    public void Without_an_applied_index_a_wrong_member_list_is_found()
+    {
+        var blind = Operated with { ReportsApplied = false };
+
+        var (verdict, _, _) = RunEpisodes(blind with { ForgetsJoinedMembers = true }, "take-snapshot/follower third=rejoin", blind);
+
+        Assert.That(Symptoms.Find(verdict), Is.EqualTo(MemberListCheck.Disagreement), verdict.Summary);
+    }
+
+    [Test]
+    public void Without_an_applied_index_the_member_list_of_a_node_that_is_only_behind_is_not_blamed()
+    {
+        var c = RunEpisodes(Operated with { ReportsApplied = false }, "catch-up/behind").Trial.Conductor;
+        var leader = c.Stabilize();
+        var behind = c.Others(leader)[0];
+
+        behind.IsIsolated = true;
+        c.Clients.Operate(leader, Commands.Remove, behind);
+
+        Assert.That(MemberListCheck.FindDifference(c, c.All), Is.Null);
+        Assert.That(c.Cluster.AskMembers(behind.Name)!.Voters, Has.Count.GreaterThan(c.Cluster.AskMembers(leader.Name)!.Voters.Count));
+    }
+
     [Test]
     public void The_wait_for_a_write_times_out_although_each_tick_sends_another()
     {

@@ -60,7 +60,6 @@ public sealed class ManualTests
     private static IEnumerable<string> PrerequisitesOf(Activity activity) => Present(
         (activity.Command is not null, $"`operator.{activity.Command}`"),
         (activity.NeedsTerms, "`term`"),
-        (activity.NeedsApplied, "`applied`"),
         (activity.NeedsRestarts, "restarts"),
         (activity.NeedsSnapshots, "snapshots"),
         (activity.NeedsTracer, "tracer"),

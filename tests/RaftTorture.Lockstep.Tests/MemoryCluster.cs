@@ -427,6 +427,10 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public IReadOnlyList<WrittenFiles> FindWrittenFiles() => [_system.WrittenFiles];
 
+    public IEnumerable<LoggedDiskCall> ReadDiskCalls(string node) => DiskCallsOf(node);
+
+    public List<LoggedDiskCall> DiskCallsOf(string node) => _nodes[node].DiskCalls;
+
     public void Wipe(string node)
     {
         _nodes[node].Wipe(joins: true);
@@ -501,6 +505,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         var output = new ArrayBufferWriter<byte>();
         MessageCodec.Encode(message, output);
         var bytes = output.WrittenCount + (message is Message.InstallSnapshot { Offset: 0 } ? _system.SnapshotPaddingBytes : 0);
+        bytes += _system.EntryPaddingBytes * (message is Message.AppendEntries append ? append.Entries.Length : 0);
         for (; bytes > _bufferBytes; bytes -= _bufferBytes.Value)
         {
             burst.Add(null, _bufferBytes.Value);

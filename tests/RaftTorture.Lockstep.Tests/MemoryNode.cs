@@ -69,6 +69,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     public ServedState State => field ??= new(system.Damage, key => Replica.AppliedValue(key));
 
+    public List<LoggedDiskCall> DiskCalls { get; } = [];
+
     public int OpenFiles { get; private set; }
 
     public bool HasExpiredToken => NowMs - Math.Max(_startedMs, _renewedMs) > system.TokenMs;
@@ -96,7 +98,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         : system.ApplyEveryMs > 0 ? _applied
         : system.AppliedDipsAtVote && _wasAskedToVote ? Replica.AppliedIndex.Value - 1
         : Replica.AppliedIndex.Value - (system.FallsBackAsCandidate && Replica.Role == Role.Candidate ? 1 : 0),
-        Snapshot: Replica.SnapshotIndex.Value);
+        Snapshot: system.ReportsSnapshot ? Replica.SnapshotIndex.Value : null);
 
     /// <summary>False from the node's exit until its next start is complete.</summary>
     public bool IsUp { get; private set; }
@@ -113,7 +115,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     public bool HasEnded { get; private set; }
 
     public MemberList? Members => !IsUp || Replica.Configuration.Voters.IsEmpty || (system.ListsOnlyAsLeader && !Leads) ? null : new(
-        Replica.AppliedIndex.Value,
+        system.ReportsApplied ? Replica.AppliedIndex.Value : null,
         [.. ListedVoters.Where(voter => voter != id || !system.ListsOnlyPeers).Select(voter => $"{voter}").Except(_forgotten)],
         [.. (_listsAll ? members : Learners).Except(ListedVoters).Select(learner => $"{learner}")]);
 
@@ -533,7 +535,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     private void Open()
     {
         ImmutableArray<NodeId> founders = _joins ? [] : members;
-        var disk = system.Hooks.WrapDisk(new FlushOverrideDisk(_disk, Flush));
+        var disk = system.Hooks.WrapDisk(new FlushOverrideDisk(new WriteLoggingDisk(_disk, LogWrite), Flush));
         var options = new ReplicaOptions { NowMs = () => _replicaMs, Effects = system.Hooks.Effects, Rules = system.Hooks.ReplicaRules };
         (_startedMs, _lastKnownLeader, _links, _mayCampaign) = (NowMs, null, new(members.Length), false);
         if (_isOpening && system.FailsAfterInterruptedStart)
@@ -549,6 +551,12 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         Apply(new Batch([], []));
         (_applied, _term) = (Replica.AppliedIndex.Value, Replica.Term.Value);
         (Gauges, _termAtStart) = (CurrentReport, Replica.Term);
+    }
+
+    private void LogWrite(string file, int bytes)
+    {
+        if (system.HasVisibleWrites)
+            DiskCalls.Add(new(cluster.ElapsedNs, "write", file) { Bytes = bytes });
     }
 
     private void FireTimers(long beforeMs)

@@ -456,6 +456,19 @@ internal sealed record MemorySystem(string Name)
     /// <summary>A snapshot takes this many more bytes on the wire, as a preallocated file does.</summary>
     public int SnapshotPaddingBytes { get; init; }
 
+    /// <summary>An entry takes this many more bytes on the wire, as if it were a page.</summary>
+    public int EntryPaddingBytes { get; init; }
+
+    /// <summary>A node takes a snapshot by itself after this many entries; 0 for never.</summary>
+    public int SnapshotThreshold { get; init; }
+
+    public int EntriesKept { get; init; } = 5;
+
+    public bool ReportsSnapshot { get; init; } = true;
+
+    /// <summary>Whether the harness sees the writes to the disk. It does not see those to a memory-mapped file.</summary>
+    public bool HasVisibleWrites { get; init; } = true;
+
     /// <summary>A bug: a node that has restarted after this time ignores entries, but not heartbeats, until the term changes.</summary>
     public int? IgnoresEntriesAfterMs { get; init; }
 
@@ -543,8 +556,8 @@ internal sealed record MemorySystem(string Name)
         PreVote = HasPreVotes,
         CheckQuorum = StepsDown,
         ReadMode = HasLease ? ReadMode.Lease : ReadMode.ReadIndex,
-        SnapshotThreshold = 0, // It takes snapshots only on request.
-        EntriesKept = 5,
+        SnapshotThreshold = SnapshotThreshold,
+        EntriesKept = EntriesKept,
     };
 
     public override string ToString() => Name;

@@ -40,6 +40,8 @@ internal sealed class Profiler(SystemProfile known)
 
     public void NoteSnapshotBytes(long bytes) => Profile = Profile with { SnapshotBytes = bytes };
 
+    public void NoteCatchUpCost(CatchUpCost cost) => Profile = Profile with { CatchUpCost = cost };
+
     public void NoteCatchUp(long ns) => Profile = Profile with { CatchUpNs = Math.Max(Profile.CatchUpNs, ns) };
 
     public void NoteFailsAfterPowerCut() => Profile = Profile with { FailsAfterPowerCut = true };

@@ -164,6 +164,9 @@ internal sealed record SystemProfile
     /// <summary>The bytes that a node needed to catch up from a snapshot of a tiny state; 0 until that is tested.</summary>
     public long SnapshotBytes { get; init; }
 
+    /// <summary>Null until a test needs to recognize a snapshot.</summary>
+    public CatchUpCost? CatchUpCost { get; init; }
+
     /// <summary>
     /// Whether a node did not start after a power cut, although the files of its first start were synced. Later trials kill nodes, so that
     /// this hides no other finding.
@@ -245,6 +248,7 @@ internal sealed record SystemProfile
         VoterWaitNs = after.VoterWaitNs == before.VoterWaitNs ? VoterWaitNs : after.VoterWaitNs,
         SnapshotEntries = SnapshotEntries > after.SnapshotEntries ? SnapshotEntries : after.SnapshotEntries ?? SnapshotEntries,
         SnapshotBytes = Math.Max(SnapshotBytes, after.SnapshotBytes),
+        CatchUpCost = CatchUpCost?.File is null ? after.CatchUpCost ?? CatchUpCost : CatchUpCost,
         FailsAfterPowerCut = FailsAfterPowerCut || after.FailsAfterPowerCut,
         AppliedOnlyRises = AppliedOnlyRises && after.AppliedOnlyRises,
         CatchUpNs = Math.Max(CatchUpNs, after.CatchUpNs),

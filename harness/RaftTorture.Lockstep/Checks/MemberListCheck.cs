@@ -25,6 +25,16 @@ internal static class MemberListCheck
     public static string? FindDifference(Conductor c, Member[] nodes)
     {
         c.Awaited = "the members that the nodes list";
+        var difference = AwaitAgreement(c, nodes);
+
+        // Without an applied index, a node with another list may only be behind.
+        if (difference is not null && nodes.Any(node => c.Cluster.AskMembers(node.Name) is { Applied: null }))
+            return AwaitAgreement(c, FindUpToDate(c, nodes));
+        return difference;
+    }
+
+    private static string? AwaitAgreement(Conductor c, Member[] nodes)
+    {
         var difference = Difference();
         for (var attempt = 1; difference is not null && attempt <= 2 * SystemProfile.LongestTimeout; attempt++, difference = Difference())
             c.Elapse(nodes, elections: 1);
@@ -32,9 +42,22 @@ internal static class MemberListCheck
 
         string? Difference() => nodes.Select(node => (Node: node, List: c.Cluster.AskMembers(node.Name)))
             .Where(each => each.List is not null)
-            .GroupBy(each => each.List!.Applied)
-            .Where(same => same.DistinctBy(each => $"{each.List}").Count() > 1)
-            .Select(same => $"the members differ at index {same.Key}: {string.Join(", ", same.Select(e => $"{e.Node} lists {e.List}"))}")
+            .GroupBy(each => each.List!.Applied, each => (each.Node, Text: $"{each.List}"))
+            .Where(same => same.DistinctBy(each => each.Text).Count() > 1)
+            .Select(same => $"the members differ {(same.Key is { } index ? $"at index {index}" : "after a write on all these nodes")}: "
+                + string.Join(", ", same.Select(each => $"{each.Node} lists {each.Text}")))
             .FirstOrDefault();
+    }
+
+    /// <summary>Finds the leader, and the voters that complete a smallest majority for two writes. The second carries the commit.</summary>
+    private static Member[] FindUpToDate(Conductor c, Member[] nodes)
+    {
+        if (ClusterActions.LeaderAmong(c.All) is not { } leader || c.Cluster.AskMembers(leader.Name) is not { } list)
+            return [];
+        Member[] followers = [.. list.Voters.Select(c.Named).Except([leader])];
+        return [leader, .. followers.Intersect(nodes).Where(node => CommitsWith(node) && CommitsWith(node))];
+
+        bool CommitsWith(Member node) =>
+            c.WriteUntilOk(leader, [node, .. followers.Except([node]).Take((list.Voters.Count / 2) - 1)], SystemProfile.LongestTimeout);
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 
 namespace RaftTorture.Lockstep;
 
@@ -16,6 +17,30 @@ public sealed record LoggedDiskCall(long TimeNs, string Name, string File)
 
     /// <summary>The new name of a renamed file; empty for other calls.</summary>
     public string NewName { get; init; } = "";
+}
+
+/// <summary>The bytes that a node has written to one file, or to the numbered files of one series.</summary>
+/// <param name="Pattern">The name with <c>#</c> for each number, as in <c>wal/#-#.wal</c>.</param>
+internal sealed partial record WrittenFile(string Pattern, long Bytes)
+{
+    /// <returns>The files in the order of their first writes.</returns>
+    /// <param name="log">A file that is renamed to this pattern counts as part of it, because a log may be truncated by a copy.</param>
+    public static List<WrittenFile> Sum(LoggedDiskCall[] calls, string? log)
+    {
+        var copies = calls.Where(call => PatternOf(call.NewName) == log).Select(call => call.File).ToHashSet();
+        return
+        [
+            .. from call in calls
+               where call.Name != "truncate" && call.Bytes > 0
+               group call.Bytes!.Value by copies.Contains(call.File) ? log! : PatternOf(call.File) into sizes
+               select new WrittenFile(sizes.Key, sizes.Sum()),
+        ];
+    }
+
+    private static string PatternOf(string file) => Number().Replace(file, "#");
+
+    [GeneratedRegex("[0-9a-f]*[0-9][0-9a-f]*", RegexOptions.IgnoreCase)]
+    private static partial Regex Number();
 }
 
 /// <summary>The file in which the tracer logs the disk calls of a node in lockstep. <c>calllog.c</c> describes its lines.</summary>

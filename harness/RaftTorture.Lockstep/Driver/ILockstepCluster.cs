@@ -153,6 +153,9 @@ internal interface ILockstepCluster
     /// <summary>Finds the files that each running node has written since <see cref="StartAll"/>.</summary>
     IReadOnlyList<WrittenFiles> FindWrittenFiles();
 
+    /// <summary>The calls by which a node has changed its data so far; empty without the tracer.</summary>
+    IEnumerable<LoggedDiskCall> ReadDiskCalls(string node);
+
     /// <summary>Kills a removed node, and empties its disk.</summary>
     void Wipe(string node);
 
@@ -299,7 +302,8 @@ internal static class Commands
 }
 
 /// <summary>The members that a node reports. Each list is sorted.</summary>
-internal sealed record MemberList(long Applied, IReadOnlyList<string> Voters, IReadOnlyList<string> Learners)
+/// <param name="Applied">Null if it is not reported.</param>
+internal sealed record MemberList(long? Applied, IReadOnlyList<string> Voters, IReadOnlyList<string> Learners)
 {
     public bool Has(string node) => Voters.Contains(node) || Learners.Contains(node);
 

@@ -99,11 +99,13 @@ internal static class WriteActions
     }
 
     /// <summary>Commits many writes of one key, several at a time.</summary>
+    /// <param name="key">Null for a new key, which the final checks read.</param>
     /// <returns>The key.</returns>
-    public static string CommitMany(this Conductor c, Member leader, Member[] followers, int count, int bytes)
+    public static string CommitMany(this Conductor c, Member leader, Member[] followers, int count, int bytes, string? key = null)
     {
         c.Awaited = $"{leader} to commit {count} writes";
-        var (key, batch) = (c.Clients.NewKey(isReadBack: true), Math.Min(25, c.Abilities.MaxOpenRequests));
+        key ??= c.Clients.NewKey(isReadBack: true);
+        var batch = Math.Min(25, c.Abilities.MaxOpenRequests);
         c.WriteUntilOk(leader, followers, LongestTimeout);
         for (var done = 0; done < count; done += batch)
         {

@@ -228,13 +228,13 @@ public sealed partial record Activity
         {
             Script = run => LargeState.Join(run, isSnapshot: true),
             Kind = ScaleWithFaults, Settings = Basic | Mib, EndsWithRestart = true, Command = Commands.Remove,
-            Prerequisites = Snapshots | Applied,
+            Prerequisites = Snapshots,
             Simpler = [(SnapshotInstall, "large-state/join-log"), (MembershipChange, "large-state/snapshot"), (Large, "members/join")],
         },
         new("large-state", "join-log", Large | MembershipChange | PowerCut, "A new member catches up on 10 MiB of entries, and restarts.")
         {
             Script = run => LargeState.Join(run, isSnapshot: false),
-            Kind = ScaleWithFaults, Settings = Basic | Mib, EndsWithRestart = true, Command = Commands.Remove, Prerequisites = Applied,
+            Kind = ScaleWithFaults, Settings = Basic | Mib, EndsWithRestart = true, Command = Commands.Remove,
             Simpler = [(MembershipChange, "large-state/log"), (Large, "members/join")],
         },
         new("slow-link", "snapshot", SlowLink | SnapshotInstall, "A follower receives a snapshot over a slow link.")

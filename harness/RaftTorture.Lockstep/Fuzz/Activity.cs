@@ -64,8 +64,6 @@ public sealed partial record Activity(string Name, string Start, TriggerClass Tr
 
     internal bool NeedsSnapshots => Prerequisites.HasFlag(ActivityPrerequisites.Snapshots);
 
-    internal bool NeedsApplied => Prerequisites.HasFlag(ActivityPrerequisites.Applied);
-
     internal bool NeedsTerms => Prerequisites.HasFlag(ActivityPrerequisites.Terms);
 
     internal bool NeedsTracer => Prerequisites.HasFlag(ActivityPrerequisites.Tracer);
@@ -94,8 +92,6 @@ public sealed partial record Activity(string Name, string Start, TriggerClass Tr
         : NeedsRestarts && abilities.WhyNoRestart is { } why ? $"needs restarts, but {WorldCatalog.WithoutAdviceToOmit(why)}"
         : IsRecovery && !abilities.OwnsClocks ? "needs disk calls as steps, but this machine cannot trace the nodes"
         : NeedsTracer && !abilities.OwnsClocks ? "needs the tracer, which does not work on this machine"
-        : NeedsApplied && profile is { IsMeasured: true, IsAppliedComparable: false }
-            ? "needs 'applied' under 'leader' in the target file, with the same index on all nodes"
         : NeedsSnapshots && profile.SnapshotEntries == 0 ? $"needs {Lag.NoSnapshots}"
         : HasOneVoter && profile.ShrinksToOne is false ? $"needs {MembershipActivities.OneVoter}"
         : NeedsTerms && profile is { IsMeasured: true, HasTerms: false } ? profile.NeedOfTerms
@@ -131,15 +127,12 @@ internal enum ActivityPrerequisites
     Snapshots = 1,
     Terms = 2,
 
-    /// <summary>Only the applied index shows that its node has caught up.</summary>
-    Applied = 4,
-
     /// <summary>It makes the clocks jump, or holds disk calls.</summary>
-    Tracer = 8,
+    Tracer = 4,
 
     /// <summary>Its cluster of three has only one voter for a while.</summary>
-    OneVoter = 16,
+    OneVoter = 8,
 
     /// <summary>All that it can show is a stale read.</summary>
-    FreshReads = 32,
+    FreshReads = 16,
 }

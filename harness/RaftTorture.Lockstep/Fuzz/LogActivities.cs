@@ -56,13 +56,12 @@ internal static class LogActivities
         run.RunActivity(behind, leader, $"{leader} brings {behind} up to date with a snapshot", isDone, move);
 
         // The bytes that the node has received show a snapshot only with the default sizes.
-        if (!run.Start.HasDefaultData)
+        if (!run.Start.HasDefaultData || run.IsInterrupted || lag.IsSnapshot)
             return;
 
         // A node that takes snapshots by itself needs more or fewer entries for the next one, depending on its last.
-        if (!lag.IsSnapshot && !run.IsInterrupted)
-            c.Profiler.NoteSnapshotEntries(Math.Min(2 * count, Lag.ManyWrites));
-        run.Observe(lag.IsSnapshot, $"{count} writes caused no visible snapshot");
+        c.Profiler.NoteSnapshotEntries(Math.Min(2 * count, Lag.ManyWrites));
+        throw new SetupFailedException($"{count} writes caused no visible snapshot");
     }
 
     /// <summary>
@@ -193,15 +192,17 @@ internal static class LogActivities
         c.AddToTimeline($"{node} is isolated for several election timeouts, and its messages are lost.");
     }
 
-    private static Lag FallBehindAndCatchUp(EpisodeRun run, Member leader, Member node, int count)
+    /// <returns>Whether the node has installed a snapshot.</returns>
+    private static bool FallBehindAndCatchUp(EpisodeRun run, Member leader, Member node, int count)
     {
         var c = run.Conductor;
         var lag = BuildLag(run, leader, node, count, snapshots: 1);
         var (isDone, move) = CatchingUp(run, leader, node, lag);
         move(isDone);
         Require(isDone(), $"{node} did not catch up on {count} writes");
-        c.AddToTimeline($"{node} catches up{(lag.IsSnapshot ? " from a snapshot" : "")}.");
-        return lag;
+        var evidence = lag.FindEvidence();
+        c.AddToTimeline(evidence is null ? $"{node} catches up." : $"{node} catches up from a snapshot: {evidence}.");
+        return evidence is not null;
     }
 
     /// <summary>
@@ -213,6 +214,7 @@ internal static class LogActivities
     {
         var c = run.Conductor;
         var (rest, requested) = (c.Others(leader, behind), (long?)null);
+        var replicated = rest.Select(node => node.CountFrom(leader)).ToArray();
         for (var taken = 0; taken < snapshots; taken++)
         {
             c.Chains.Extend(leader, rest, count, ValueBytes);
@@ -225,6 +227,7 @@ internal static class LogActivities
             run.States.Record(leader);
         c.Chains.Extend(leader, rest, after ?? Chains.Count);
         var lag = Lag.Begin(c, leader, rest, behind, count * snapshots, ValueBytes);
+        lag.ReplicatedBytes = replicated.Max(bytes => bytes());
         lag.RequestedSnapshot = after == 0 ? null : requested;
         c.AddToTimeline($"{leader} commits {after ?? Chains.Count} more writes. All its messages to {behind} so far are lost.");
         return lag;
@@ -289,15 +292,17 @@ internal static class LogActivities
     public static int LearnSnapshotEntries(EpisodeRun run)
     {
         var (c, leader) = (run.Conductor, run.CurrentLeader ?? run.Leader);
+        if (c.Profile.SnapshotEntries != 0)
+            CatchUpCost.Learn(c, leader);
         int[] guesses = c.Abilities.CanSnapshot ? [FewestWrites, SomeWrites] : [];
         foreach (var count in guesses.Concat([Lag.FewWrites, Lag.ManyWrites]).TakeWhile(_ => c.Profile.SnapshotEntries is null))
         {
             var received = c.Others(leader)[0].CountFrom(leader);
-            var lag = FallBehindAndCatchUp(run, leader, c.Others(leader)[0], count);
-            if (lag.IsSnapshot)
+            var isSnapshot = FallBehindAndCatchUp(run, leader, c.Others(leader)[0], count);
+            if (isSnapshot)
                 c.Profiler.NoteSnapshotBytes(received());
-            if (lag.IsSnapshot || count == Lag.ManyWrites)
-                c.Profiler.NoteSnapshotEntries(lag.IsSnapshot ? count : 0);
+            if (isSnapshot || count == Lag.ManyWrites)
+                c.Profiler.NoteSnapshotEntries(isSnapshot ? count : 0);
         }
 
         RequirePrerequisite(c.Profile.SnapshotEntries > 0, Lag.NoSnapshots);

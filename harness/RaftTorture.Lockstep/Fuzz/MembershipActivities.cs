@@ -25,10 +25,10 @@ internal static class MembershipActivities
     {
         var (member, addition) = (run.Third, Begin(run, run.Third));
         run.Members.Reach(addition, Stage.Empty);
-        var applied = run.Members.AwaitWrite().Applied;
+        var hasCaughtUp = run.Members.WatchCatchUp(addition, run.Members.AwaitWrite());
         run.Members.Reach(addition, Stage.Adding);
         run.RunActivity(
-            member, run.CurrentLeader ?? run.Leader, $"{member} is joining the cluster", () => member.Applied >= applied,
+            member, run.CurrentLeader ?? run.Leader, $"{member} is joining the cluster", hasCaughtUp,
             until => run.Members.RequestUntil(addition, until));
     }
 
@@ -49,10 +49,10 @@ internal static class MembershipActivities
         var (leader, member) = (run.Members.AwaitWrite(), addition.Node);
         c.Chains.Extend(leader, [], Chains.Count);
         c.AddToTimeline($"{leader} commits {Chains.Count} writes alone.");
-        var applied = leader.Applied;
+        var hasCaughtUp = run.Members.WatchCatchUp(addition, leader);
         run.Members.Reach(addition, Stage.Adding);
         run.RunActivity(
-            leader, member, $"{member} is joining the cluster", () => member.Applied >= applied,
+            leader, member, $"{member} is joining the cluster", hasCaughtUp,
             until => run.Members.RequestUntil(addition, until));
     }
 

@@ -28,13 +28,13 @@ internal static class MembershipCalibration
     private static void LearnListing(Conductor c, MembershipChanges changes, Replacement replacement)
     {
         var leader = c.Stabilize();
-        var (before, shownAt) = (leader.Applied, (long?)null);
+        var (before, shown) = (leader.Applied, (MemberList?)null);
         changes.RequestUntil(replacement, () =>
-            (shownAt = c.Cluster.AskMembers(leader.Name) is { } list && replacement.IsShownBy(list) ? list.Applied : null) is not null);
+            (shown = c.Cluster.AskMembers(leader.Name) is { } list && replacement.IsShownBy(list) ? list : null) is not null);
         c.Elapse(c.Others(replacement.Node), elections: 1);
         var isAtCommit = c.Profile.AppliedOnlyRises && leader.Leads && !replacement.WasRefused
-            && shownAt > before && shownAt == leader.Applied;
+            && shown?.Applied > before && shown.Applied == leader.Applied;
         c.Profiler.NoteListsCommittedRemovals(isAtCommit);
-        SetupFailedException.Require(shownAt is not null || !leader.Leads, replacement.Failure);
+        SetupFailedException.Require(shown is not null || !leader.Leads, replacement.Failure);
     }
 }

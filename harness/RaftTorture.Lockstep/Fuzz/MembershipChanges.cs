@@ -125,6 +125,30 @@ internal sealed class MembershipChanges(Conductor c)
         return replacement is { Request.IsOpen: false, IsShown: true };
     }
 
+    /// <summary>Returns a condition that holds when a new member has the entries that the leader has now.</summary>
+    /// <remarks>
+    /// Without an applied index, the leader must list it, and it must have heard only short messages for an election timeout. No write can
+    /// show it, because a learner is not part of any majority.
+    /// </remarks>
+    public Func<bool> WatchCatchUp(Replacement addition, Member leader)
+    {
+        var node = addition.Node;
+        if (leader.Applied is { } applied)
+            return () => node.Applied >= applied;
+        var (lastBytes, quietSinceNs, hasHeard) = (Received(), NowNs, false);
+        return () =>
+        {
+            var newBytes = Received() - lastBytes;
+            lastBytes += newBytes;
+            if (!addition.IsShown || !hasHeard || newBytes >= c.Clients.MarkedBytes)
+                quietSinceNs = NowNs;
+            hasHeard |= addition.IsShown && newBytes > 0;
+            return NowNs - quietSinceNs > c.Profile.ElectionNs;
+        };
+
+        long Received() => c.All.Sum(node.ReceivedFrom);
+    }
+
     /// <summary>Reads the leader's member list. It is also called before each fault, which may destroy what the leader knew.</summary>
     public void Observe()
     {

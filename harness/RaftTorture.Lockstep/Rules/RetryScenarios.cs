@@ -104,7 +104,7 @@ internal static class RetryScenarios
     private static Operation[] InstallSnapshot(RuleTrial trial)
     {
         var (c, leader, successor, third) = trial;
-        var count = Lag.CountFor(c, trial.Attempt);
+        var count = SnapshotScenarios.PrepareLag(trial);
         var write = CommitAndOverwrite(c, leader, [third]);
         SnapshotScenarios.CatchUp(trial, Lag.Build(c, leader, [third], successor, count), third);
         return [write];

@@ -98,8 +98,8 @@ internal static class OperatorCommands
             "transfer needs a status request under 'leader', so that the new leader can be confirmed",
         var commands when commands.ContainsKey(Snapshot) && target.Leader is not { Snapshot: not null, Applied: not null } =>
             "snapshot needs 'snapshot' and 'applied' of 'leader', so that the snapshot can be confirmed",
-        var commands when commands.ContainsKey(MemberChange.Remove) && target.Leader is not { Voters: not null, Applied: not null } =>
-            $"{MemberChange.Remove} needs 'voters' and 'applied' of 'leader', so that the change can be confirmed",
+        var commands when commands.ContainsKey(MemberChange.Remove) && target.Leader?.Voters is null =>
+            $"{MemberChange.Remove} needs 'voters' of 'leader', so that the change can be confirmed",
         _ => null,
     };
 

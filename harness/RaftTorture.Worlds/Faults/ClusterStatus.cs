@@ -49,4 +49,11 @@ internal sealed class ClusterStatus(IReadOnlyList<NodeStatusDto> answers)
     /// Whether a status includes the members. Every cluster has a voter, so an empty list means that they are not reported.
     /// </summary>
     public static bool ListsMembers(NodeStatusDto status) => status.Voters.Count > 0;
+
+    /// <summary>Whether a status includes the applied index. Without it, a node counts as up to date.</summary>
+    public static bool HasApplied(NodeStatusDto status) => status.Applied != long.MaxValue;
+
+    /// <summary>A clause for the evidence of a fault; empty without an applied index.</summary>
+    public static string DescribeProgress(NodeStatusDto status, long target) =>
+        HasApplied(status) ? $", and has applied {status.Applied} of {target}" : "";
 }

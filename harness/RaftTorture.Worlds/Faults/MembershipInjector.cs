@@ -150,11 +150,13 @@ internal sealed class MembershipInjector(IReadOnlyDictionary<string, INode> node
 
         if (seen.Majority(member => !IsMember(member, node), KeepsUp) is not { } majority)
             return null;
-        var commits = $"committed from {commitBefore} to {seen.HighestCommit}";
-        return new FaultEffect(true, $"{node} is not a member according to {Names(majority)}, {commits}, after {retry.ElapsedMs:0} ms");
+        var commits = ClusterStatus.HasApplied(seen.Leader!) ? $", committed from {commitBefore} to {seen.HighestCommit}" : "";
+        return new FaultEffect(true, $"{node} is not a member according to {Names(majority)}{commits}, after {retry.ElapsedMs:0} ms");
 
-        bool KeepsUp(NodeStatusDto member) =>
-            member.Commit > commitBefore && (ClusterStatus.ListsMembers(member) || member.Commit >= commitAtRemoval);
+        // Without indexes, only a member's own list shows that it has the entry.
+        bool KeepsUp(NodeStatusDto member) => ClusterStatus.HasApplied(member)
+            ? member.Commit > commitBefore && (ClusterStatus.ListsMembers(member) || member.Commit >= commitAtRemoval)
+            : ClusterStatus.ListsMembers(member) && member.Term == seen.Leader!.Term;
     }
 
     private async Task<FaultEffect?> AskToGrowAsync(string node, ClusterStatus seen, AdminRequestRetry retry, CancellationToken cancellation)
@@ -180,7 +182,7 @@ internal sealed class MembershipInjector(IReadOnlyDictionary<string, INode> node
             (target, back?.Applied),
             back is null ? $"{voter}, but reports no status" : $"{voter}, but has applied {back.Applied} of {target}");
         return back?.Applied >= target
-            ? new FaultEffect(true, $"{voter}, and has applied {back.Applied} of {target}, after {retry.ElapsedMs:0} ms")
+            ? new FaultEffect(true, $"{voter}{ClusterStatus.DescribeProgress(back, target)}, after {retry.ElapsedMs:0} ms")
             : null;
     }
 

@@ -46,7 +46,7 @@ internal sealed class Replacement(
         {
             var seen = await StatusAsync(cancellation);
             if (seen.Majority(member => member.Voters.Contains(node.Id)) is not null && seen.Of(node.Id) is { } itself && itself.Applied >= target && itself.Term >= seen.Leader!.Term)
-                return new FaultEffect(true, $"{node.Id} (pid {node.Process?.Pid}) serves as a voter, and has applied {itself.Applied} of {target}");
+                return new FaultEffect(true, $"{node.Id} serves as a voter{ClusterStatus.DescribeProgress(itself, target)}");
             await Task.Delay(PollInterval, cancellation);
         }
 

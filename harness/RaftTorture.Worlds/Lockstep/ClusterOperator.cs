@@ -4,6 +4,7 @@ using RaftTorture.Lockstep;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Lockstep;
 using RaftTorture.Systems;
+using RaftTorture.Worlds.Faults;
 using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Lockstep;
@@ -48,10 +49,13 @@ internal sealed class ClusterOperator(
         };
     }
 
-    public async Task<MemberList?> ReadMembersAsync(string node, CancellationToken cancellationToken) =>
-        await nodeOf(node).Api.StatusAsync(cancellationToken) is { } status && status.Voters.Any()
-            ? new(status.Applied, [.. status.Voters.Order(StringComparer.Ordinal)], [.. status.Learners.Order(StringComparer.Ordinal)])
-            : null;
+    public async Task<MemberList?> ReadMembersAsync(string node, CancellationToken cancellationToken)
+    {
+        if (await nodeOf(node).Api.StatusAsync(cancellationToken) is not { Voters.Count: > 0 } status)
+            return null;
+        long? applied = ClusterStatus.HasApplied(status) ? status.Applied : null;
+        return new(applied, [.. status.Voters.Order(StringComparer.Ordinal)], [.. status.Learners.Order(StringComparer.Ordinal)]);
+    }
 
     public async Task WipeAsync(string node, CancellationToken cancellationToken)
     {

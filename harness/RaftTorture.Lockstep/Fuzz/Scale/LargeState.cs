@@ -22,7 +22,7 @@ internal static class LargeState
         var lag = LeaveBehind(run, run.Start.StateBytes, isSnapshot);
         var (isDone, move) = LogActivities.CatchingUp(run, leader, behind, lag);
         Receive(run, behind, $"{leader} brings {behind} up to date{(isSnapshot ? " with a snapshot" : "")}", isDone, move);
-        if (!isSnapshot && !run.IsDisturbed && lag.IsSnapshot && leader.Snapshot > 0)
+        if (!isSnapshot && !run.IsDisturbed && lag.IsSnapshot)
             run.GiveUp($"a log that keeps {lag.Count} entries, but {leader} sent a snapshot: raise the snapshot threshold");
         Restart(run, behind);
     }
@@ -41,8 +41,8 @@ internal static class LargeState
 
         // Membership changes have worked with a small state, so one that now fails is a finding.
         (c.WasDisturbed, run.Members.MustSucceed) = (true, true);
-        var applied = run.Members.AwaitWrite().Applied;
-        Receive(run, member, $"{member} is joining the cluster", () => member.Applied >= applied, until =>
+        var hasCaughtUp = run.Members.WatchCatchUp(addition, run.Members.AwaitWrite());
+        Receive(run, member, $"{member} is joining the cluster", hasCaughtUp, until =>
         {
             run.Members.Reach(addition, Stage.Adding);
             run.Members.RequestUntil(addition, until);
@@ -57,6 +57,7 @@ internal static class LargeState
     {
         var (c, leader, behind, _) = run;
         var entries = isSnapshot ? LogActivities.LearnSnapshotEntries(run) : 0;
+        CatchUpCost.Learn(c, leader);
         var (count, valueBytes) = Fill(run, leader, behind, bytes);
         if (isSnapshot)
             Compact(c, leader, behind, entries);
