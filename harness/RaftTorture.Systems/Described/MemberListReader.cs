@@ -110,6 +110,8 @@ internal sealed partial class MemberListReader
     /// <summary>Splits a JSON list or map, or a text with commas or spaces. Each entry has the texts that may name its node.</summary>
     private static (string[] Texts, bool IsLearner)[] Split(string? text)
     {
+        if (HashicorpServer().Matches(text ?? "") is [_, ..] servers)
+            return [.. servers.Select(server => ((string[])[server.Groups["address"].Value], server.Groups["suffrage"].Value != "Voter"))];
         try
         {
             return JsonSerializer.Deserialize<JsonElement>(text ?? "[]") switch
@@ -157,6 +159,10 @@ internal sealed partial class MemberListReader
             JsonValueKind.False => VoterWord().IsMatch(field.Name),
             _ => false,
         }));
+
+    /// <summary>An entry of <c>latest_configuration</c> in the statistics of hashicorp/raft, which Consul and others pass on.</summary>
+    [GeneratedRegex(@"\{Suffrage:(?<suffrage>\w+) ID:\S+ Address:(?<address>[^\s}]+)}")]
+    private static partial Regex HashicorpServer();
 
     [GeneratedRegex("^(node|server|member|peer)?[_-]?id$", RegexOptions.IgnoreCase)]
     private static partial Regex IdField();

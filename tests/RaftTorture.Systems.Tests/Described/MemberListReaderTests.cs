@@ -27,6 +27,8 @@ public sealed class MemberListReaderTests
 
     [TestCase("""[{"id": "n1"}, {"id": "n2", "isLearner": false}, {"id": "n3", "isLearner": true}]""")]
     [TestCase("""{"n1": {"suffrage": "Voter"}, "n2": {"voting": true}, "n3": {"suffrage": "Nonvoter"}}""")]
+    [TestCase("[{Suffrage:Voter ID:a Address:10.0.0.1:82} {Suffrage:Voter ID:b Address:10.0.0.2:82} "
+        + "{Suffrage:Nonvoter ID:c Address:10.0.0.3:82}]")]
     public void Learners_are_recognised_by_their_flags_in_a_single_member_list(string members) =>
         Assert.That(OfLeader(members), Is.EqualTo("n1 n2;n3"));
 
