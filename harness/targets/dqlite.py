@@ -7,7 +7,10 @@ import sys
 
 # dqlite allows one open write per database. Keys are spread over several databases, so that a log can have several uncommitted entries.
 DATABASES = 9
-LEADER, OPEN, EXECUTE, QUERY, CLUSTER, TRANSFER = 0, 3, 8, 9, 16, 17
+LEADER, OPEN, EXECUTE, QUERY, CLUSTER = 0, 3, 8, 9, 16
+# The requests about a member. Without a role after the member's id, ASSIGN makes it a voter.
+COMMANDS = {"ASSIGN": 13, "REMOVE": 14, "TRANSFER": 17}
+VOTER = 0
 FAILURE, TEXT, LAST_ROW = 0, 3, b"\xff" * 8
 # SQLITE_BUSY, SQLITE_NOTFOUND and SQLITE_IOERR_NOT_LEADER are returned before anything is proposed.
 NOT_PROPOSED = (5, 12, 10250)
@@ -106,14 +109,27 @@ class Client:
         role = "LEADER" if text_at(self.connect().call(LEADER, number(0)), 8) == self.address else "FOLLOWER"
         if self.term() != term:
             raise Refused("the term changed during the request")
-        return f"{role} {term or ''}"
+        members = self.members()
+        voters = ",".join(address for address, (_, votes) in members.items() if votes)
+        learners = ",".join(address for address, (_, votes) in members.items() if not votes)
+        return f"{role} {term or ''} voters={voters} learners={learners}"
 
-    def transfer(self, address: str) -> str:
-        members = self.connect().call(CLUSTER, number(1))
-        offset = members.find(text(address))
-        if offset < 0:
+    def members(self) -> dict[str, tuple[int, bool]]:
+        """The node's own configuration: for each address, the member's id and whether it votes."""
+        body, offset, members = self.connect().call(CLUSTER, number(1)), 8, {}
+        for _ in range(struct.unpack_from("<Q", body)[0]):
+            address = text_at(body, offset + 8)
+            layout = f"<Q{len(text(address))}xQ"
+            member_id, role = struct.unpack_from(layout, body, offset)
+            members[address] = member_id, role == VOTER
+            offset += struct.calcsize(layout)
+        return members
+
+    def command(self, kind: int, address: str) -> str:
+        member = self.members().get(address)
+        if member is None:
             raise Refused(f"{address} is not a member")
-        self.connect().call(TRANSFER, members[offset - 8:offset])  # A member's id precedes its address.
+        self.connect().call(kind, number(member[0]))
         return "OK"
 
     def read(self, key: str) -> str:
@@ -157,8 +173,8 @@ class Client:
     def perform(self, verb: str, *words: str) -> str:
         if verb == "L":
             return self.status()
-        if verb == "TRANSFER":
-            return self.transfer(*words)
+        if verb in COMMANDS:
+            return self.command(COMMANDS[verb], *words)
         if verb == "D":
             return self.delete(*words)
         if verb == "R":

@@ -17,7 +17,11 @@ after-start:
   once: [/usr/bin/python3, -S, "{here}/dqlite.py", "{first.ip}", "{port.peer}", "{data}", create]
 delete: client
 leader: client
-# dqlite reports no applied index, so neither a membership change nor a digest could be confirmed. It has no local reads and no
-# snapshot command, and the demo always keeps 8,192 entries after a snapshot.
+# dqlite reports no applied index, so a digest could not be compared. It has no local reads and no snapshot command.
+# The demo keeps 8,192 entries after a snapshot. Installations need a build that keeps fewer, by dqlite_node_set_snapshot_params.
 operator:
   transfer: {client: "TRANSFER {member.peer}"}
+  remove: {client: "REMOVE {member.peer}"}
+  # A new node adds itself as a spare, and asks for a vote. The operator repeats that request if it fails.
+  join: [--join, "{others}"]
+  promote: {client: "ASSIGN {member.peer}"}
