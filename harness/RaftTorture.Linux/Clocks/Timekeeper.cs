@@ -19,8 +19,8 @@ internal sealed class Timekeeper : IDisposable
     /// <summary>The clock creeps forward at real time divided by 2 to this power. It must match <c>clock.c</c>.</summary>
     private const int SlowdownBits = 8;
 
-    /// <summary>The layout of a reply, which must match <c>timekeeper.h</c>: its state, and then two disk calls.</summary>
-    private const int HeaderBytes = sizeof(long), NameBytes = 16, PathBytes = 1024;
+    /// <summary>The layout of a reply, which must match <c>timekeeper.h</c>: its state, a count, a name, and two disk calls.</summary>
+    private const int NameBytes = 16, PathBytes = 1024, HeaderBytes = (2 * sizeof(long)) + NameBytes;
     private const int CallBytes = (4 * sizeof(long)) + NameBytes + PathBytes;
 
     private static readonly EmbeddedProgram Program = EmbeddedProgram.ForThisProcessor("Clocks.timekeeper");
@@ -66,6 +66,12 @@ internal sealed class Timekeeper : IDisposable
     public static string? WhyMissing => Missing.Value;
 
     public bool HasEnded { get; private set; }
+
+    /// <summary>How many sockets had begun to listen at the end of the last request.</summary>
+    public long Listens { get; private set; }
+
+    /// <summary>The name of a child process whose clocks cannot be held, such as a 32-bit program; null if there was none.</summary>
+    public string? Unpatched { get; private set; }
 
     /// <summary>The disk call that was held at the end of the last request; null if there was none.</summary>
     public DiskCall? HeldDiskCall { get; private set; }
@@ -146,6 +152,8 @@ internal sealed class Timekeeper : IDisposable
 
         var state = (State)MemoryMarshal.Read<long>(reply);
         HasEnded = state == State.Ended;
+        Listens = MemoryMarshal.Read<long>(reply[sizeof(long)..]);
+        Unpatched = ReadText(reply[(HeaderBytes - NameBytes)..]) is not "" and var name ? name : null;
         HeldDiskCall = HasEnded ? null : ReadCall(reply.Slice(HeaderBytes, CallBytes));
         FailedDiskCall ??= ReadCall(reply[^CallBytes..]);
         return state != State.Busy;

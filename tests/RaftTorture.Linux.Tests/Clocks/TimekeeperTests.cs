@@ -13,6 +13,9 @@ public sealed class TimekeeperTests
     private const string OpenAt2 = "def openat2(name, flags): ctypes.CDLL(None, use_errno=True)"
         + ".syscall(437, -100, name, struct.pack('3Q', flags, 0, 0), 24); return errno.errorcode.get(ctypes.get_errno())";
 
+    private const string GoMonitor = "while True: ctypes.CDLL(None).syscall("
+        + "{'x86_64': 35, 'aarch64': 101}[os.uname().machine], struct.pack('2q', 0, 20000), None); note('ran')";
+
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
     private TemporaryDirectory _directory;
@@ -87,6 +90,70 @@ public sealed class TimekeeperTests
         _keeper.Advance(101 * Second, Limit);
 
         Assert.That(Notes(), Is.EqualTo(["fired"]));
+    }
+
+    [Test]
+    public void The_tracer_has_a_readable_name()
+    {
+        Start("signal.pause()");
+
+        Assert.That(File.ReadAllText($"/proc/{_process!.Id}/comm"), Is.EqualTo("timekeeper\n"));
+    }
+
+    [Test]
+    public void Only_sockets_that_begin_to_listen_are_counted()
+    {
+        Start("import socket; s = socket.socket(socket.AF_UNIX); time.sleep(1); attempt(s.listen); s.bind(''); s.listen(); signal.pause()");
+        Assert.That(_keeper.Listens, Is.Zero);
+
+        _keeper.Advance(2 * Second, Limit);
+
+        Assert.That((_keeper.Listens, Notes().Single()), Is.EqualTo((1L, "EINVAL")));
+    }
+
+    [Test]
+    public void A_step_includes_the_work_after_a_few_short_sleeps()
+    {
+        Start("time.sleep(100); libc = ctypes.CDLL(None); libc.usleep(900); libc.usleep(900); note('done'); signal.pause()");
+
+        _keeper.Jump(101 * Second);
+        _keeper.Advance(0, Limit);
+
+        Assert.That(Notes(), Is.EqualTo(["done"]));
+    }
+
+    [Test]
+    public void A_thread_that_polls_with_short_sleeps_rests_and_goes_on_between_steps()
+    {
+        Start("time.sleep(100)\nfor _ in range(50): ctypes.CDLL(None).usleep(100)\nnote('done'); signal.pause()");
+
+        Assert.That(_keeper.Advance(101 * Second, Limit), Is.True);
+
+        Assert.That(SpinWait.SpinUntil(() => Notes() is ["done"], Limit), Is.True);
+    }
+
+    [Test]
+    public void The_monitor_thread_of_Go_sleeps_until_the_clock_advances()
+    {
+        Start($"time.sleep(100)\n{GoMonitor}");
+        _keeper.Advance(101 * Second, Limit);
+
+        _keeper.Advance(0, Limit);
+        Assert.That(Notes(), Is.Empty);
+        _keeper.Advance(Second, Limit);
+        Assert.That(Notes(), Has.Length.EqualTo(1));
+    }
+
+    [TestCase("os.read(os.pipe()[0], 1)")]
+    [TestCase("os.fsync(os.open('disk', 0))")]
+    public void The_monitor_thread_of_Go_runs_while_another_thread_is_blocked_in_a_call(string call)
+    {
+        Start($"time.sleep(100); threading.Thread(target=lambda: {call}).start()\n{GoMonitor}");
+        _keeper.HoldDisk(DiskHold.Flushes);
+
+        _keeper.Advance(101 * Second, Limit);
+
+        Assert.That(Notes(), Has.Length.AtLeast(2));
     }
 
     [Test]

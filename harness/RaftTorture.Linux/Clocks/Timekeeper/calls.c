@@ -16,7 +16,7 @@ static const struct {
     {__NR_timerfd_settime, begin_timer_call},  {__NR_timerfd_gettime, begin_timer_call}, {__NR_alarm, begin_timer_call},
     {__NR_setitimer, begin_timer_call},        {__NR_getitimer, begin_timer_call},       {__NR_timer_create, begin_timer_call},
     {__NR_timer_settime, begin_timer_call},    {__NR_timer_gettime, begin_timer_call},   {__NR_timer_delete, begin_timer_call},
-    {__NR_timer_getoverrun, begin_timer_call},
+    {__NR_timer_getoverrun, begin_timer_call}, {__NR_listen, begin_listen},
 };
 
 /*

@@ -47,6 +47,7 @@ PATCH i64 patched_time(i64 *to) {
 
 static struct clock clock;
 static const char *own_vdso;
+char unpatched_name[16];
 
 static i64 vdso_of(int id) {
     i64 entries[128];
@@ -76,7 +77,10 @@ static void open_vdso(struct thread *t) {
     i64 vdso = vdso_of(t->id);
     t->memory = vdso ? open_proc("/proc/#/mem", t->id, READ_WRITE) : -1;
     t->patch = t->memory >= 0 ? vdso + patch_offset() : 0;
-    if (!t->patch && get_registers(t, &r)) FAIL("the vDSO of the program cannot be opened; it must be a program for " ARCHITECTURE_NAME);
+    t->is_unpatched = !t->patch && get_registers(t, &r);
+    if (!t->is_unpatched) return;
+    i64 length = read_proc("/proc/#/comm", t->id, unpatched_name, sizeof unpatched_name);
+    unpatched_name[length > 0 ? length - 1 : 0] = 0;
 }
 
 /* For a process that has called exec. */

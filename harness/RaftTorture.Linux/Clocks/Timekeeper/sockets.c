@@ -11,6 +11,13 @@
 
 static int has_timeouts;
 
+/* The harness looks for new ports only when this has grown, because listing them is slow. */
+i64 listen_count;
+
+static void end_listen(struct thread *t, registers *r) { (void)t, listen_count += !r->result; }
+
+void begin_listen(struct thread *t, registers *r) { (void)r, t->on_return = end_listen; }
+
 /* The option that limits a call, or 0. All of these have the socket as their first argument. */
 static int option_of(i64 call) {
     switch (call) {
@@ -88,13 +95,11 @@ static void end_socket_call(struct thread *t, registers *r) {
 
 static void find_socket_wait(struct thread *t) {
     char line[48] = {0}; /* "running", or the number of the call and its arguments: "45 0x3 ..." */
-    const char *file = line;
     if (!t->on_return || t->on_return == end_socket_call) CALL(pread64, t->syscall, line, sizeof line - 1, 0);
-    i64 call = line[0] >= '0' && line[0] <= '9' ? parse(line, 10) : -1;
+    i64 call = call_in(line);
     if (!option_of(call)) return (void)(t->socket.deadline = t->socket.sleeps = 0);
-    while (*file && *file++ != 'x') continue;
     i64 sleeps = count_sleeps(t);
-    if (sleeps != t->socket.sleeps) begin_socket_wait(t, call, parse(file, 16));
+    if (sleeps != t->socket.sleeps) begin_socket_wait(t, call, argument_in(line, 0));
     t->socket.sleeps = sleeps;
 }
 

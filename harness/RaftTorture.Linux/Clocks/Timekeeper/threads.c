@@ -25,6 +25,14 @@ i64 parse(const char *digits, int base) {
     }
 }
 
+/* These two read a line of /proc/ID/syscall. The call is -1 if the thread is in none. */
+i64 call_in(const char *line) { return *line >= '0' && *line <= '9' ? parse(line, 10) : -1; }
+
+i64 argument_in(const char *line, int index) {
+    while (*line && index >= 0) index -= *line++ == 'x';
+    return parse(line, 16);
+}
+
 int starts_with(const char *text, const char *start) {
     while (*start && *text == *start) text++, start++;
     return !*start;

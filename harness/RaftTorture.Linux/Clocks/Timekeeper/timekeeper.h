@@ -8,16 +8,21 @@
 
 enum { PATH_BYTES = 1024 };
 
+enum nap { NO_NAP, NAP, MONITOR_NAP };
+
 struct thread {
     int id, process;
     int stat, syscall; /* its open files in /proc */
     int memory;        /* of a process whose vDSO is patched: its open file in /proc */
     i64 patch;         /* of such a process: the address of the patch */
+    char is_unpatched; /* of a process: whether it could not be patched, and so is left alone */
 
     struct stop stop;
     void (*on_return)(struct thread *, registers *); /* null unless the end of its system call is awaited */
     char must_park, is_parked;                       /* whether it spins, and so may run only while time advances */
     char is_held;                                    /* whether it is stopped before a disk call */
+    enum nap nap;                                    /* the short sleep before which it is stopped */
+    int naps;                                        /* how many of those have ended early in this step */
 
     struct {
         u64 count;           /* the original number of bytes, or of buffers */
@@ -46,6 +51,8 @@ extern int thread_count;
 #define EACH_THREAD(t) for (struct thread *t = threads; t < threads + thread_count; t++)
 
 i64 parse(const char *digits, int base);
+i64 call_in(const char *line);
+i64 argument_in(const char *line, int index);
 int starts_with(const char *text, const char *start);
 char *append(char *to, const char *text);
 char *expand_proc(char *to, const char *pattern, int id);
@@ -89,6 +96,9 @@ INLINE i64 read_real_clock(int id) {
     return CALL(clock_gettime, (u64)REAL_CLOCK_MARK << 32 | (unsigned)id, time) ? -1 : time[0] * SECOND_NS + time[1];
 }
 
+/* The name of the last child process that could not be patched, such as a 32-bit program. It runs on real time. */
+extern char unpatched_name[16];
+
 void start_clock(i64 offset_ns);
 i64 now(void);
 i64 clock_offset(void);
@@ -100,6 +110,21 @@ i64 to_nanoseconds(const i64 *time, enum format format);
 void from_nanoseconds(i64 ns, i64 *time, enum format format);
 i64 deadline_at(i64 ns, int clock_id);
 void begin_clock_call(struct thread *t, registers *r);
+
+/* --- rest.c: whether the program rests, and its sleeps of less than a millisecond --- */
+
+/* An idle thread waits as Go's scheduler does. A blocked one sleeps in any other call, or is held. */
+enum activity { AWAKE, BLOCKED, IDLE };
+
+void suspect_exit(void);
+i64 processor_ns(void);
+enum activity activity_of(const struct thread *t);
+enum activity program_activity(void);
+void begin_nap(struct thread *t, const registers *r, i64 ns);
+int end_naps_at_rest(enum activity activity);
+void release_naps(enum nap kind);
+void begin_step(int passes_time);
+void end_step(int rests);
 
 /* --- waits.c: system calls that take a timeout --- */
 
@@ -120,8 +145,11 @@ void interrupt_wait(struct thread *t, registers *r, int signal);
 i64 next_wait_deadline(void);
 void end_due_waits(void);
 
-/* --- sockets.c: SO_RCVTIMEO and SO_SNDTIMEO --- */
+/* --- sockets.c: SO_RCVTIMEO and SO_SNDTIMEO, and new listeners --- */
 
+extern i64 listen_count;
+
+void begin_listen(struct thread *t, registers *r);
 int can_wait_for_socket(i64 call);
 void watch_socket_call(struct thread *t);
 void begin_socket_option(struct thread *t, registers *r);

@@ -67,8 +67,8 @@ static i64 read_timeout(const struct thread *t, const struct timed_call *call, u
 }
 
 /*
- * Relative waits below a millisecond stay real: runtimes use them to wait for their own threads. A timeout of zero is ended from here
- * if the kernel would sleep for its timer slack, because the thread would seem to rest meanwhile.
+ * Relative waits below a millisecond are not held: runtimes use them to wait for their own threads (rest.c). A timeout of zero is ended
+ * from here if the kernel would sleep for its timer slack, because the thread would seem to rest meanwhile.
  */
 static int stays_real(const struct timed_call *call, i64 ns) {
     return ns ? ns < MS_NS : !(is_sleep(call) || call->number == __NR_futex || call->number == __NR_semtimedop);
@@ -91,6 +91,7 @@ static int set_deadline(struct thread *t, registers *r, const struct timed_call 
     int clock_id = clock_of(r);
     i64 ns = read_timeout(t, call, *argument(r, call->timeout));
     if ((t->wait.is_poll = clock_id == RELATIVE && call->number != __NR_futex && must_throttle(t, call, ns))) ns = 10 * MS_NS;
+    if (clock_id == RELATIVE && is_sleep(call) && ns > 0 && stays_real(call, ns)) begin_nap(t, r, ns);
     if (clock_id == NOT_HELD || ns < 0 || (clock_id == RELATIVE && stays_real(call, ns))) return 0;
     t->wait.is_absolute = clock_id != RELATIVE;
     t->wait.deadline = t->wait.is_absolute ? deadline_at(ns, clock_id) : now() + ns;

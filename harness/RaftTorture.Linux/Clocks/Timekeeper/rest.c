@@ -1,0 +1,111 @@
+/*
+ * Whether the program rests, and its naps, which are sleeps of less than a millisecond.
+ *
+ * Runtimes nap to wait for their own threads, so a nap cannot wait for the clock. In real time it would cost a timer, and repeat as long
+ * as the others work. So during a step the thread stays stopped before its nap, which ends at once when all the others sleep.
+ */
+#include <linux/futex.h>
+#include "timekeeper.h"
+
+/* Go's monitor thread takes the processor from a goroutine that is blocked in a system call. It has nothing else to do within a step. */
+enum { MONITOR_NAP_NS = 20000 };
+
+/* A thread that polls never stops napping. The monitor needs two naps to see that a call is blocked. */
+enum { NAPS_PER_STEP = 3 };
+
+static int is_stepping;
+
+/* A thread that is killed in a call still seems to be in it, while it may wait for the kernel to free what the process had. */
+static int may_be_exiting;
+
+void suspect_exit(void) { may_be_exiting = 1; }
+
+/* --- Rest --- */
+
+i64 processor_ns(void) {
+    i64 sum = 0;
+    EACH_THREAD(t) if (t->id == t->process) sum += read_real_clock((int)(~(unsigned)t->id << 3 | 2));
+    return sum;
+}
+
+/* Whether it sleeps or has ended, as opposed to waiting for the disk. */
+static int is_asleep(const struct thread *t) {
+    char line[48];
+    i64 n = CALL(pread64, t->stat, line, sizeof line, 0) - 3;
+    while (n > 0 && line[n] != ')') n--;
+    return n <= 0 || line[n + 2] == 'S' || line[n + 2] == 'Z';
+}
+
+/*
+ * A thread that waits for a processor or for the disk is awake, so this holds on a busy machine too. Most threads are in a call that only
+ * waits, and need one read. Such a thread may also have stopped for the tracer, so the caller must look for stops afterwards.
+ */
+enum activity activity_of(const struct thread *t) {
+    if (t->is_held) return BLOCKED;
+    if (t->nap) return IDLE;
+    char line[48] = {0}; /* "running", or the number of the call and its arguments: "202 0x7f3a5c 0x80 ..." */
+    CALL(pread64, t->syscall, line, sizeof line - 1, 0);
+    if (line[0] == 'r') return AWAKE;
+    i64 call = call_in(line);
+    may_be_exiting |= call < 0; /* The main thread has ended before the others. */
+    if (call == __NR_epoll_pwait || call == __NR_epoll_wait || call == __NR_pause) return IDLE;
+    if (call == __NR_futex) return argument_in(line, 1) == FUTEX_WAIT_PRIVATE ? IDLE : BLOCKED;
+    return is_asleep(t) ? BLOCKED : AWAKE;
+}
+
+/* The activity of the most active thread. The one that was awake last is likely to be so still, and is read first. */
+enum activity program_activity(void) {
+    static int last_awake;
+    enum activity most = IDLE;
+    for (int n = 0; n < thread_count; n++) {
+        int index = (last_awake + n) % thread_count;
+        enum activity own = activity_of(&threads[index]);
+        if (own == AWAKE) return last_awake = index, AWAKE;
+        if (own == BLOCKED) most = BLOCKED;
+    }
+    if (may_be_exiting) EACH_THREAD(t) if (!t->is_held && !t->nap && !is_asleep(t)) return AWAKE;
+    may_be_exiting = 0;
+    return most;
+}
+
+/* --- Naps --- */
+
+void begin_nap(struct thread *t, const registers *r, i64 ns) {
+    if (is_stepping) t->nap = r->number == __NR_nanosleep && ns == MONITOR_NAP_NS ? MONITOR_NAP : NAP;
+}
+
+static void end_nap(struct thread *t) {
+    registers r;
+    t->nap = NO_NAP, t->naps++;
+    if (get_registers(t, &r)) skip_call(t, &r, 0), resume(t, 0);
+}
+
+/* Called when all other threads sleep. Returns whether it has woken a thread. */
+int end_naps_at_rest(enum activity activity) {
+    int any = 0;
+    EACH_THREAD(t) {
+        int is_needed = t->nap == NAP || (t->nap == MONITOR_NAP && activity == BLOCKED);
+        if (is_needed && t->naps < NAPS_PER_STEP) end_nap(t), any = 1;
+    }
+    return any;
+}
+
+/* Leaves the naps of this kind to the kernel, so that they end in real time. */
+void release_naps(enum nap kind) {
+    EACH_THREAD(t) if (t->nap == kind) t->nap = NO_NAP, resume(t, 0);
+}
+
+void begin_step(int passes_time) {
+    is_stepping = 1;
+    EACH_THREAD(t) {
+        if (t->nap && passes_time) end_nap(t);
+        t->naps = 0;
+    }
+}
+
+/* Only the monitor of a program that rests stays stopped. */
+void end_step(int rests) {
+    is_stepping = 0;
+    release_naps(NAP);
+    if (!rests) release_naps(MONITOR_NAP);
+}
