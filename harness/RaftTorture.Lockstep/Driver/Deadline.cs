@@ -44,11 +44,7 @@ internal sealed class Deadline(Conductor c)
             WriteToAll(nodes);
         _stall.Check(this, sinceHealNs, nodes, whatFailed);
 
-        // A system may have a timer that is shorter than a tick, such as a candidate's retry. It gets short ticks for a while
-        // before it is blamed. That is not needed while a leader refuses a command, which it may do for this long by design.
-        var usesShortTicks = profile.IsMeasured && TickedNs / profile.ElectionNs is >= 4 and < 8
-            && !(Symptom == CommandCheck.StuckCommand && nodes.Any(node => node.LastStatus.Leads));
-        var ns = usesShortTicks ? profile.TickNs / 5 : profile.TickAfter(TickedNs);
+        var ns = NeedsShortTicks(nodes) ? profile.TickNs / 5 : profile.TickAfter(TickedNs);
         HasPassedElection = (TickedNs + ns) / profile.ElectionNs > TickedNs / profile.ElectionNs;
         TickedNs += ns;
         foreach (var node in nodes)
@@ -81,6 +77,21 @@ internal sealed class Deadline(Conductor c)
         c.Clients.Abandon(_writesToAll);
         _writesToAll = [];
         return c.Named(acknowledged.Node);
+    }
+
+    /// <summary>
+    /// A system may have a timer that is shorter than a tick, such as a candidate's retry. It gets short ticks for a while before it is
+    /// blamed. With a leader they come only late, because most such waits are for a backoff that ends by itself.
+    /// </summary>
+    private bool NeedsShortTicks(Member[] nodes)
+    {
+        var elections = c.Profile.IsMeasured ? TickedNs / c.Profile.ElectionNs : 0;
+        var (isEarly, isLate) = (elections is >= 4 and < 8, elections is >= 11 and < 15);
+        if (!nodes.Any(node => node.LastStatus.Leads))
+            return isEarly || isLate;
+
+        // A leader may refuse a command for this long by design.
+        return isLate && Symptom != CommandCheck.StuckCommand;
     }
 
     /// <summary>Sends a write to every node, because an idle Raft group may stop its timers until a request wakes it.</summary>
