@@ -20,7 +20,10 @@ public sealed class HistoryRecorder : IAsyncDisposable
     private readonly RunClock _clock;
     private readonly Action<HistoryEvent>? _recorded;
     private readonly FileStream _file;
-    private readonly SemaphoreSlim _hasWork = new(0);
+
+    /// <summary>A <see cref="SemaphoreSlim"/> would spin after each event, and take the processor from the nodes.</summary>
+    private readonly Semaphore _hasWork = new(0, int.MaxValue);
+
     private readonly Task _writing;
     private readonly List<HistoryEvent> _events = [];
     private ArrayBufferWriter<byte> _incoming = new(1 << 16);
@@ -123,7 +126,7 @@ public sealed class HistoryRecorder : IAsyncDisposable
     /// <summary>Waits for events and takes them. False when the recorder is closed and empty.</summary>
     private bool Swap()
     {
-        _hasWork.Wait();
+        _hasWork.WaitOne();
         lock (_gate)
         {
             (_incoming, _outgoing) = (_outgoing, _incoming);

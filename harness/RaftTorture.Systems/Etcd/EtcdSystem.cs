@@ -15,7 +15,7 @@ internal sealed class EtcdSystem(SystemContext setting, string program) : IOpera
 {
     internal const int ClientPort = 2379;
 
-    private const string Serializable = "serializable";
+    private const string Serializable = "serializable", RaftVariable = "\"raft.status\": ";
 
     private static readonly SystemOption Reads = new("reads", "linearizable", Serializable);
 
@@ -100,7 +100,10 @@ internal sealed class EtcdSystem(SystemContext setting, string program) : IOpera
     {
         if (await _questions.GetAsync(endpoint, ClientPort, "/debug/vars", cancellation) is not { } answer)
             return null;
-        if (EtcdAnswer.Parse(answer.Body)?["raft.status"] is not JsonObject raft)
+
+        // Each variable has its own line. Most of the page is Go's memory statistics, which are not worth parsing.
+        var line = answer.Body.Split('\n').FirstOrDefault(each => each.StartsWith(RaftVariable, StringComparison.Ordinal));
+        if (line is null || EtcdAnswer.Parse(line[RaftVariable.Length..].TrimEnd(',')) is not { } raft)
             return await ObserveAsync(endpoint, cancellation);
         var receivers = (raft["progress"] as JsonObject ?? []).Where(follower => $"{follower.Value?["state"]}" == "StateSnapshot");
         return new NodeStatus(endpoint.Node, Number("term"), $"{raft["raftState"]}" == "StateLeader", Number("commit"), Number("applied"))

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using System.Text;
+using RaftTorture.Running.Lockstep;
 
 namespace RaftTorture.Systems.Http;
 
@@ -13,8 +14,13 @@ internal sealed class NodeQuestions(TimeSpan? patience = null) : IDisposable
 
     private readonly TimeSpan _timeout = patience ?? DefaultTimeout;
 
-    private readonly HttpClient _http = new(
-        new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false, AutomaticDecompression = DecompressionMethods.All })
+    private readonly HttpClient _http = new(new SocketsHttpHandler
+    {
+        AllowAutoRedirect = false,
+        UseProxy = false,
+        AutomaticDecompression = DecompressionMethods.All,
+        ConnectCallback = MemoryConnection.ConnectAsync,
+    })
     { MaxResponseContentBufferSize = HttpOutcome.MaxBodyBytes };
 
     /// <summary>The answer, whatever its status, or null if none arrives in time.</summary>

@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Headers;
-using System.Net.Sockets;
 using System.Text;
 using Google.Protobuf.Reflection;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Running.Lockstep;
 using RaftTorture.Scenarios.Masking;
 
 namespace RaftTorture.Systems.Http;
@@ -75,21 +75,17 @@ internal sealed class SingleSendHttp : IDisposable
     {
         if (_hasConnected)
             throw new IOException("the connection ended, and requests are never sent twice");
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         using var connectTimeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         connectTimeout.CancelAfter(ConnectTimeout);
         try
         {
-            await socket.ConnectAsync(context.DnsEndPoint, connectTimeout.Token);
+            var connection = await MemoryConnection.ConnectAsync(context, connectTimeout.Token);
             _hasConnected = true;
-            return new NetworkStream(socket, ownsSocket: true);
+            return connection;
         }
-        catch (Exception refused)
+        catch (OperationCanceledException late) when (!cancellation.IsCancellationRequested)
         {
-            socket.Dispose();
-            if (refused is OperationCanceledException && !cancellation.IsCancellationRequested)
-                throw new IOException($"no connection within {ConnectTimeout.TotalSeconds} s", refused);
-            throw;
+            throw new IOException($"no connection within {ConnectTimeout.TotalSeconds} s", late);
         }
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Client;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Running.Lockstep;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Triggers;
 using RaftTorture.Scenarios.Plans;
@@ -19,7 +20,14 @@ internal sealed class ReferenceSystem(ReferenceSystemOptions options) : IOperate
     private const int ClientPort = 7000;
     private const int AdminPort = 7002;
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, ConnectTimeout = TimeSpan.FromSeconds(1) });
+    private readonly HttpClient _http = new(new SocketsHttpHandler
+    {
+        AllowAutoRedirect = false,
+        UseProxy = false,
+        ConnectTimeout = TimeSpan.FromSeconds(1),
+        ConnectCallback = MemoryConnection.ConnectAsync,
+    });
+
     private int _clients;
 
     /// <summary>The reference system with a given program, whose optional features are already known.</summary>

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using RaftTorture.Running.Lockstep;
 using RaftTorture.Scenarios.Nodes;
 
 namespace RaftTorture.Worlds.Lockstep;
@@ -47,6 +48,7 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
         var at = new IPEndPoint(node.Address, port);
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         _listeners[(node, port)] = loop.Listen(socket, at, client => Accept(node, at, client));
+        MemoryConnection.Listeners[($"{node.Address}", port)] = () => AcceptInMemory(node, at);
     }
 
     public void Close(SteppedNode node)
@@ -54,6 +56,7 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
         foreach (var (key, listener) in _listeners.Where(each => each.Key.Node == node).ToList())
         {
             _listeners.Remove(key);
+            MemoryConnection.Listeners.TryRemove(($"{node.Address}", key.Port), out _);
             loop.Close(listener);
         }
     }
@@ -75,15 +78,37 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
 
     private void Accept(SteppedNode node, IPEndPoint at, Socket client)
     {
-        if (loop.Connect(node.Outside.CreateSocket(SocketType.Stream), address, at) is not { } server)
-        {
+        var relay = new Relay { Http2 = ExpectsGrpc ? new() : null };
+        if (TryConnect(relay, node, at))
+            relay.Client = new SocketEnd(loop, client, node: null, data => FromClient(relay, data));
+        else
             client.Dispose();
-            return;
-        }
+    }
 
-        var relay = new Relay(client) { Http2 = ExpectsGrpc ? new() : null };
+    /// <summary>Is called from any thread, so it leaves the work to the loop.</summary>
+    private MemoryConnection AcceptInMemory(SteppedNode node, IPEndPoint at)
+    {
+        var relay = new Relay();
+        var client = new MemoryConnection(data => loop.Post(() =>
+        {
+            if (relay.Node is { IsClosed: false })
+                FromClient(relay, data);
+        }));
+        relay.Client = new MemoryEnd(client);
+        loop.Post(() =>
+        {
+            if (!IsOpen(node, at.Port) || !TryConnect(relay, node, at))
+                relay.Client.Close();
+        });
+        return client;
+    }
+
+    private bool TryConnect(Relay relay, SteppedNode node, IPEndPoint at)
+    {
+        if (loop.Connect(node.Outside.CreateSocket(SocketType.Stream), address, at) is not { } server)
+            return false;
         relay.Node = new SocketEnd(loop, server, node.Name, data => FromNode(relay, data));
-        relay.Client = new SocketEnd(loop, client, node: null, data => FromClient(relay, data));
+        return true;
     }
 
     private void FromClient(Relay relay, byte[] data)
@@ -136,18 +161,30 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
         }
 
         relay.Client.Send(data);
-        if (!relay.HasClientLeft)
+        if (!relay.HasClientFinished || !relay.Client.HasLeft)
             return;
         relay.Close();
         if (isClientsTurn)
             ClientWaitsOrEnds();
     }
 
-    private sealed class Relay(Socket client)
+    private sealed class MemoryEnd(MemoryConnection client) : IClientEnd
+    {
+        public bool IsBroken => false;
+
+        /// <remarks>It cannot shut down only its sending side.</remarks>
+        public bool HasLeft => true;
+
+        public void Send(ReadOnlyMemory<byte> data) => client.Deliver(data);
+
+        public void Close() => client.Deliver(default);
+    }
+
+    private sealed class Relay
     {
         public SocketEnd Node { get; set; } = null!;
 
-        public SocketEnd Client { get; set; } = null!;
+        public IClientEnd Client { get; set; } = null!;
 
         /// <summary>Null unless the connection may carry gRPC calls.</summary>
         public Http2Connection? Http2 { get; init; }
@@ -157,9 +194,6 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
 
         /// <summary>Whether the client has shut down its sending side.</summary>
         public bool HasClientFinished { get; set; }
-
-        /// <summary>Whether the client has answered a write with a TCP reset, which arrives at once on loopback.</summary>
-        public bool HasClientLeft => HasClientFinished && (Client.IsBroken || client.Poll(0, SelectMode.SelectError));
 
         /// <summary>The last byte of a slow request, and any HTTP/2 frames that have followed it.</summary>
         public byte[] LastByte { get; set; } = [];
@@ -180,4 +214,17 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
             Client.Close();
         }
     }
+}
+
+/// <summary>The harness's end of a connection to a client.</summary>
+internal interface IClientEnd
+{
+    bool IsBroken { get; }
+
+    /// <summary>After the client's end of stream and a <see cref="Send"/>: whether it has stopped reading too.</summary>
+    bool HasLeft { get; }
+
+    void Send(ReadOnlyMemory<byte> data);
+
+    void Close();
 }

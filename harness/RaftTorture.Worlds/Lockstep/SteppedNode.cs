@@ -45,6 +45,7 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     private long _offsetNs = Timekeeper.OffsetOfNow();
     private long _wallShiftNs;
     private int _stepsWithoutRest, _restingSteps;
+    private (Timekeeper? Keeper, long Count) _listens;
     private ListeningPorts? _ports;
 
     public string Name => name;
@@ -68,6 +69,9 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     public bool IsRestless => _stepsWithoutRest >= RestlessSteps;
 
     public bool HasEnded => _keeper is { HasEnded: true };
+
+    /// <inheritdoc cref="Timekeeper.Unpatched"/>
+    public string? Unpatched => _keepers.Select(keeper => keeper.Unpatched).LastOrDefault(child => child is not null);
 
     public DiskCall? HeldDiskCall => _keeper?.HeldDiskCall;
 
@@ -122,6 +126,14 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
             SpinWait.SpinUntil(() => !IsBusy(pid), StepLimit);
             Signal.Stop.SendTo(-pid);
         }
+    }
+
+    /// <summary>Whether it may have begun to listen on a TCP port since the last call.</summary>
+    public bool MayHaveNewPort()
+    {
+        var known = _listens;
+        _listens = (_keeper, _keeper?.Listens ?? 0);
+        return _listens != known || _keeper is not { Unpatched: null };
     }
 
     public void Jump(long ns)

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using RaftTorture.Linux;
+using RaftTorture.Running.Lockstep;
 using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Lockstep;
@@ -17,7 +18,7 @@ public sealed class ClientRelaysTests
     private SocketLoop _loop;
     private SteppedNode _node;
     private ClientRelays _relays;
-    private Socket _client, _server;
+    private Socket _listener, _client, _server;
 
     [SetUp]
     public void Connect()
@@ -27,21 +28,23 @@ public sealed class ClientRelaysTests
         (_loop, _node) = (new SocketLoop(), new SteppedNode("n1", IPAddress.Parse("127.60.0.11"), ownsClock: false));
         using var up = Process.Start("nsenter", [$"--net={_node.Outside.Path}", "ip", "link", "set", "lo", "up"]);
         up.WaitForExit();
-        using var listener = _node.Outside.CreateSocket(SocketType.Stream);
+        _listener = _node.Outside.CreateSocket(SocketType.Stream);
         var port = FreePort();
-        listener.Bind(new IPEndPoint(_node.Address, port));
-        listener.Listen();
+        _listener.Bind(new IPEndPoint(_node.Address, port));
+        _listener.Listen();
         _relays = new ClientRelays(_loop, IPAddress.Loopback) { ExpectsGrpc = true };
         _relays.Open(_node, port);
         _client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         _client.Connect(_node.Address, port);
-        RelayUntil(() => listener.Poll(0, SelectMode.SelectRead));
-        _server = listener.Accept();
+        RelayUntil(() => _listener.Poll(0, SelectMode.SelectRead));
+        _server = _listener.Accept();
     }
 
     [TearDown]
     public void Close()
     {
+        _relays?.Close(_node);
+        _listener?.Dispose();
         _server?.Dispose();
         _client?.Dispose();
         _loop?.Dispose();
@@ -157,6 +160,63 @@ public sealed class ClientRelaysTests
 
         Assert.That(_loop.Poll(Hang.Limit), Is.True);
         Assert.That(_relays.IsAnyBusy, Is.False);
+    }
+
+    [Test]
+    public async Task A_client_in_memory_gets_the_answer_and_the_end_of_the_stream()
+    {
+        await using var client = ConnectInMemory(out var server);
+        await client.WriteAsync("ask"u8.ToArray());
+        RelayUntil(() => server.Available == 3);
+        using var reader = new StreamReader(client);
+        var answer = reader.ReadToEndAsync();
+
+        server.Receive(new byte[3]);
+        server.Send("answer"u8);
+        server.Dispose();
+        RelayUntil(() => answer.IsCompleted);
+
+        Assert.That(await answer, Is.EqualTo("answer"));
+    }
+
+    [Test]
+    public async Task A_client_in_memory_that_has_closed_before_its_answer_does_not_count_as_busy()
+    {
+        var client = ConnectInMemory(out var server);
+        using var owned = server;
+        await client.WriteAsync("ask"u8.ToArray());
+        await client.DisposeAsync();
+        Assert.That(ReadToEnd(server), Is.EqualTo("ask"));
+
+        server.Send("answer"u8);
+
+        Assert.That(_loop.Poll(Hang.Limit), Is.True);
+        Assert.That(_relays.IsAnyBusy, Is.False);
+    }
+
+    [Test]
+    public async Task A_client_in_memory_is_disconnected_if_the_node_does_not_listen()
+    {
+        _listener.Shutdown(SocketShutdown.Both);
+        await using var client = MemoryConnection.Listeners[MemoryAddress]();
+        await client.WriteAsync("ask"u8.ToArray());
+        var reading = client.ReadAsync(new byte[1]).AsTask();
+
+        RelayUntil(() => reading.IsCompleted);
+
+        Assert.That(await reading, Is.Zero);
+        _relays.Close(_node);
+        Assert.That(MemoryConnection.Listeners.Keys, Does.Not.Contain(MemoryAddress));
+    }
+
+    private (string Host, int Port) MemoryAddress => ($"{_node.Address}", ((IPEndPoint)_client.RemoteEndPoint!).Port);
+
+    private MemoryConnection ConnectInMemory(out Socket server)
+    {
+        var client = MemoryConnection.Listeners[MemoryAddress]();
+        RelayUntil(() => _listener.Poll(0, SelectMode.SelectRead));
+        server = _listener.Accept();
+        return client;
     }
 
     private int FreePort()
