@@ -134,6 +134,10 @@ public sealed record CampaignPlan
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal Expectations? Expected { get; init; }
 
+    /// <summary>What the user of a validation can change.</summary>
+    [JsonInclude]
+    internal Audience Audience { get; init; } = new(SystemSource.TargetFile);
+
     /// <summary>Supplies the values that this plan does not set. When a campaign resumes, it is the plan that it began with.</summary>
     internal CampaignPlan? Defaults { get; init; }
 

@@ -94,6 +94,10 @@ public sealed record CaseResult(int Case, Validity Validity)
     /// <summary>The id of each <see cref="Prerequisite"/> that is missing.</summary>
     public IReadOnlyList<string> Lacks { get; init; } = [];
 
+    /// <summary>The forecast that was made before this case; null for any but the first sweep of a validation.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Forecast? Forecast { get; init; }
+
     /// <summary>The settings of the target file that the world has ignored, such as those of a container.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 

@@ -11,7 +11,7 @@ internal static class ExpectedSection
         validation.Coverage.FailedCheck is not null || validation.HasStopped ? [] :
         [
             .. validation.Expected.Findings.Keys.Select(id => NoteOn(id, validation)).OfType<string>(),
-            .. validation.Expected.Gaps.Select(gap => validation.Obligations.IsOpen(gap.Key)
+            .. validation.Expected.Gaps.Select(gap => validation.Obligations.IsOpen(gap.Key, validation.Untested)
                 ? $"{gap.Key} was not tested: {gap.Value}"
                 : $"{gap.Key} was tested: remove it from the expected gaps"),
         ];
@@ -29,7 +29,7 @@ internal static class ExpectedSection
                 ? "it fails, and no test without its decisive action has confirmed the cause"
                 : $"blocked by {string.Join(", ", each.Findings)}")).ToList();
         var isNeeded = validation.HasBlamed || gaps is not [];
-        return !isNeeded || plan is { IsRetest: true } or { Baseline: not null } || !plan.Methods!.Contains(Method.Check) ? null
+        return !isNeeded || plan is { IsRetest: true } or { Baseline: not null } or { Audience.Source: SystemSource.BuiltIn } ? null
             : new(new OrderedDictionary<string, string>([.. findings, .. unseen]),
                 new OrderedDictionary<string, string>([.. validation.Expected.Gaps, .. gaps]));
     }

@@ -39,13 +39,13 @@ internal sealed class Obligations(CampaignPlan plan, Shard shard, ValidationResu
     /// <summary>Says why the power cuts leave a validation unknown; null if they can run, or if the target file accepts that.</summary>
     public static string? WhyPowerCutsAreMissing(CampaignPlan plan) =>
         plan is { WhyNoPowerCuts: { } why, IsRetest: false } && plan.Expected?.Gaps.ContainsKey(PowerCutVerdict.Name) is not true
-            ? $"durability is not tested, because {why}. {ToAccept(PowerCutVerdict.Name)}"
+            ? WithAdviceToAccept(plan, $"durability is not tested, because {why}", PowerCutVerdict.Name)
             : null;
 
     /// <summary>Gives a reason for each obligation that is not met.</summary>
-    public IEnumerable<string> Unmet()
+    public IEnumerable<string> Unmet(Untested untested)
     {
-        var methods = plan.Methods!.Where(method => !IsExpectedGap(method)).Select(method => WhyUnmet(method, IsExpectedGap));
+        var methods = plan.Methods!.Where(method => !IsExpectedGap(method)).Select(method => WhyUnmet(method, IsExpectedGap, untested));
         var reasons = methods.Prepend(WhyPowerCutsAreMissing(plan)).OfType<string>().Distinct();
         return results.Combined.HasDecidedSubject ? reasons : reasons.DefaultIfEmpty("nothing was tested");
     }
@@ -56,10 +56,10 @@ internal sealed class Obligations(CampaignPlan plan, Shard shard, ValidationResu
     public bool IsExpectedGap(string name) => plan.Expected?.Gaps.Keys.Any(gap => Covers(gap, name)) is true;
 
     /// <summary>Whether one of the <see cref="GapNames"/> is still untested, so that the target file needs its entry.</summary>
-    public bool IsOpen(string gap)
+    public bool IsOpen(string gap, Untested untested)
     {
         if (Enum.GetValues<Method>().Where(method => NameOf(method) == gap).ToList() is [var method])
-            return WhyUnmet(method, isAccepted: _ => false) is not null;
+            return WhyUnmet(method, isAccepted: _ => false, untested) is not null;
         if (Waivers.All.Any(waiver => waiver.Check.Id == gap))
             return !results.Combined.HasCompleted(gap);
         string[] subjects = [.. Shard.Whole.Rules, .. Shard.Whole.Activities, .. Shard.Whole.Operations];
@@ -71,7 +71,8 @@ internal sealed class Obligations(CampaignPlan plan, Shard shard, ValidationResu
 
     private static bool Covers(string gap, string subject) => subject == gap || subject.Split('/')[0] == gap;
 
-    private static string ToAccept(string gap) => $"To accept that, list '{gap}' under 'expected.gaps'";
+    private static string WithAdviceToAccept(CampaignPlan plan, string reason, string gap) =>
+        plan.Audience.WithEdit(reason, $"To accept that, list '{gap}' under 'expected.gaps'");
 
     /// <summary>The subjects that a method owes. If it cannot run at all, it owes them only as a whole.</summary>
     private IEnumerable<string> SubjectsOf(Method method) => method switch
@@ -118,22 +119,22 @@ internal sealed class Obligations(CampaignPlan plan, Shard shard, ValidationResu
     };
 
     /// <returns>Null if the method has met its obligations.</returns>
-    private string? WhyUnmet(Method method, Func<string, bool> isAccepted)
+    private string? WhyUnmet(Method method, Func<string, bool> isAccepted, Untested untested)
     {
         var (tests, name) = (results[method], method.Word());
         var subjects = OpenSubjects(method).Where(subject => !isAccepted(subject)).ToList();
         if (subjects.SelectMany(tests.InconclusiveOf).FirstOrDefault() is { Outcome: TrialOutcome.Inconclusive doubt } entry)
-            return method == Method.Check ? doubt.Why : $"{name} had an inconclusive test{Of(entry.Subject)}: {doubt.Why}";
+            return method == Method.Check ? doubt.Why : $"{name} had a test{Of(entry.Subject)} with an unknown result: {doubt.Why}";
         if (!coverage.Results[method].Any() && (subjects is not [] || !HasResult(method)))
             return $"{name} finished no test, because the time was up";
         if (subjects is not [])
-            return WhyUntested(method, subjects);
+            return WhyUntested(method, subjects, untested);
         if (tests.AbandonedChecks.FirstOrDefault(IsOwed) is { } abandoned)
-            return $"{Ledger.Describe(abandoned)}. {ToAccept(abandoned.AbandonedCheck!)}";
+            return WithAdviceToAccept(plan, Ledger.Describe(abandoned), abandoned.AbandonedCheck!);
         if (HasResult(method))
             return null;
         var first = coverage.Results[method].First();
-        return first.IsLeftOut ? $"{name} could not run: {first.Sentence}. {ToAccept(NameOf(method))}"
+        return first.IsLeftOut ? WithAdviceToAccept(plan, $"{name} could not run: {first.Sentence}", NameOf(method))
             : $"{name} passed no test in {Count(coverage.Results[method].Count(), "attempt")}: {first.Sentence}";
 
         static string Of(string subject) => subject == Ledger.WholeMethod ? "" : $" of {subject}";
@@ -142,16 +143,15 @@ internal sealed class Obligations(CampaignPlan plan, Shard shard, ValidationResu
             && !results.Combined.HasCompleted(check) && (check != PowerCutVerdict.Name || plan.WhyNoPowerCuts is null);
     }
 
-    private string WhyUntested(Method method, List<string> subjects)
+    /// <summary>Names the open subjects, with the most urgent of their reasons.</summary>
+    private string WhyUntested(Method method, List<string> subjects, Untested untested)
     {
-        var claim = $"{method.Word()} did not test {string.Join(", ", subjects)}";
-        var first = coverage.SubjectsOf(method).Where(each => subjects.Contains(each.Name))
-            .MinBy(each => (each.Obstacle is null, ValidationCoverage.IsLate(each)));
-        if (first is null || ValidationCoverage.IsLate(first))
-            return $"{claim}, because the time was up{(coverage.MayTestMore ? $": {coverage.BudgetAdvice()}" : "")}";
-        var why = results[method][first.Name].FirstOrDefault(IsOpenBug) is { Failure.Id: var bug }
-            ? $"the time was up after the open bug {bug} had ended some of its tests"
-            : first.Why;
-        return $"{claim}{(subjects is [_] ? "" : $". It could not test {first.Name}")}, because {why}";
+        var (first, why) = subjects.Select(name => (Name: name, Why: Explain(name))).MinBy(each => each.Why.Kind);
+        var isShared = subjects.TrueForAll(name => Explain(name) == why);
+        return $"{method.Word()} did not test {string.Join(", ", subjects)}{(isShared ? "" : $". The reason for {first}")}: {why}";
+
+        NotTested Explain(string name) => results[method][name].FirstOrDefault(IsOpenBug) is { Failure.Id: var bug }
+            ? new(GapKind.Finding, $"the time was up after the open bug {bug} had ended some of its tests")
+            : untested.Why(method, name) ?? new(GapKind.Finding, coverage.SubjectsOf(method).First(each => each.Name == name).Why);
     }
 }

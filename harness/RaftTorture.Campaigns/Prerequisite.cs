@@ -2,50 +2,59 @@ using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
 
-/// <summary>Something that a user can supply, such as a field of the target file, and the tests that need it.</summary>
-/// <param name="Id">The name under which the result of <c>fuzz</c> lists the prerequisite as missing.</param>
-/// <param name="AlsoEnables">What it enables besides rules, activities and situations; null for nothing.</param>
-public sealed record Prerequisite(string Id, string Advice, string? AlsoEnables = null)
+/// <summary>Something that a system or a machine may lack, such as a field of the target file, and the tests that need it.</summary>
+/// <param name="Id">The name under which results list the prerequisite as missing.</param>
+/// <param name="Reason">Says that it is missing.</param>
+/// <param name="Advice">Says how a user can supply it; returns null if this user cannot.</param>
+internal sealed record Prerequisite(string Id, string Reason, Func<Audience, string?> Advice)
 {
-    /// <summary>The entry of <c>environment</c> in the results of <c>fuzz</c> that lists the missing prerequisites.</summary>
-    public const string EnvironmentName = "lacks";
+    private const string SameState = "whether all replicas have the same state";
 
     public static readonly Prerequisite
-        Leader = new("leader", "Add 'leader' to the target file", "faults that target the leader")
+        Leader = new("leader", "the nodes do not report who leads", Field("Add 'leader'", "Set ProgramSystem.Status"))
         {
+            AlsoEnables = "faults that target the leader",
             Rules = rule => (rule.Prerequisites & (RulePrerequisites.Leader | RulePrerequisites.Terms | RulePrerequisites.Applied)) != 0,
             Activities = _ => true,
             Situations = situation => situation.Leader != LeaderNeed.None,
         },
-        Root = Disks("root", "Run as root"),
-        Data = Disks("data", "Set 'data' in the target file to the nodes' data directory"),
-        Digest = new("digest", "Add 'digest' to the target file", "whether all replicas have the same state"),
+        Root = Disks("root", "only root can give each node its own disk", _ => "Run as root"),
+        Data = Disks("data", "it is not known where the nodes keep their data", Field("Set 'data' to their data directory")),
+        Digest = new("digest", "the nodes report no digest of their state", Field("Add 'digest'")) { AlsoEnables = SameState },
         WorkingDigest = new(
-            "working-digest", "'digest' was ignored, because it must change with each write and match at equal indexes. Correct it",
-            "whether all replicas have the same state"),
-        Term = new("term", "Add 'term' under 'leader' in the target file")
+            "working-digest", "the digest must change with each write and match at equal indexes, but does not", Field("Correct 'digest'"))
+        {
+            AlsoEnables = SameState,
+        },
+        Term = new("term", "the nodes report no term", Field("Add 'term' under 'leader'", "Return it from ProgramSystem.Status"))
         {
             Rules = rule => rule.Prerequisites.HasFlag(RulePrerequisites.Terms),
             Activities = activity => activity.NeedsTerms,
         },
-        Applied = new("applied", "Add 'applied' under 'leader' in the target file", "whether each node applies all entries")
+        Applied = new(
+            "applied", "the nodes report no applied index", Field("Add 'applied' under 'leader'", "Return it from ProgramSystem.Status"))
         {
+            AlsoEnables = "whether each node applies all entries",
             Rules = rule => rule.Prerequisites.HasFlag(RulePrerequisites.Applied),
         },
-        Members = Command("members", "'voters' under 'leader', then 'remove' and 'add'", Commands.Remove, kind: null),
-        Snapshot = Command(Commands.Snapshot, "'snapshot' under 'leader', then 'snapshot'", Commands.Snapshot, FaultKind.Snapshot),
-        Transfer = Command(Commands.Transfer, "'transfer'", Commands.Transfer, FaultKind.Transfer),
-        Threshold = new("threshold", "Lower the nodes' snapshot threshold and retain fewer log entries")
+        Members = Command("members", "membership changes", "'voters' under 'leader', then 'remove' and 'add'", Commands.Remove, kind: null),
+        Snapshot = Command("snapshot", "snapshots", "'snapshot' under 'leader', then 'snapshot'", Commands.Snapshot, FaultKind.Snapshot),
+        Transfer = Command("transfer", "leadership transfers", "'transfer'", Commands.Transfer, FaultKind.Transfer),
+        Threshold = new("threshold", "no follower was seen to install a snapshot", AdviceOnSnapshots)
         {
             Rules = rule => rule.NeedsSnapshots,
             Activities = activity => activity.NeedsSnapshots,
         },
-        Cas = new("cas", "Add 'cas' to the target file", "whether a node skips entries or applies them twice"),
-        Delete = new("delete", "Add 'delete' to the target file", "whether deleted keys stay deleted"),
-        Duplicates = new("detects-duplicates", "If the system has client sessions, add 'detects-duplicates' to the target file")
+        Cas = new("cas", "the clients have no compare-and-set", Field("Add 'cas'", "Set ProgramSystem.Cas"))
+        {
+            AlsoEnables = "whether a node skips entries or applies them twice",
+        },
+        Delete = new("delete", "the clients have no delete", Field("Add 'delete'")) { AlsoEnables = "whether deleted keys stay deleted" },
+        Duplicates = new("detects-duplicates", "the system is not known to detect a retried write", AdviceOnSessions)
         {
             Rules = rule => rule.Prerequisites.HasFlag(RulePrerequisites.DuplicateDetection),
         };
@@ -53,24 +62,52 @@ public sealed record Prerequisite(string Id, string Advice, string? AlsoEnables 
     /// <summary>
     /// All prerequisites in the order in which to advise them: each follows those that it depends on, and the most useful come first.
     /// </summary>
-    internal static readonly Prerequisite[] All =
+    public static readonly Prerequisite[] All =
         [Leader, Term, Applied, Root, Data, WorkingDigest, Digest, Members, Threshold, Snapshot, Transfer, Cas, Delete, Duplicates];
 
-    internal Func<Rule, bool> Rules { get; init; } = _ => false;
+    /// <summary>What it enables besides rules, activities and situations; null for nothing.</summary>
+    public string? AlsoEnables { get; private init; }
 
-    internal Func<Activity, bool> Activities { get; init; } = _ => false;
+    private Func<Rule, bool> Rules { get; init; } = _ => false;
 
-    internal Func<Situation, bool> Situations { get; init; } = _ => false;
+    private Func<Activity, bool> Activities { get; init; } = _ => false;
 
-    private static Prerequisite Disks(string id, string advice) => new(id, advice, "power cuts, which expose a missing fsync")
+    private Func<Situation, bool> Situations { get; init; } = _ => false;
+
+    /// <param name="name">A rule, an activity or a real-time situation.</param>
+    public bool IsNeededBy(Method method, string name) => method switch
     {
-        Rules = rule => rule.Name == "durable-entry",
+        Method.Rules => Rule.Find(name) is { } rule && Rules(rule),
+        Method.Fuzz => Activity.All.Any(activity => activity.Id == name && Activities(activity)),
+        Method.Run => Scenarios.Faults.Paced.Situations.All.Where(situation => situation.Name == name).Take(1).Any(Situations),
+        _ => false,
+    };
+
+    public NotTested Explain(Audience audience) => new(GapKind.Prerequisite, Reason, Advice(audience));
+
+    /// <param name="inCode">The advice for a unit test; null if that needs a target file too.</param>
+    private static Func<Audience, string?> Field(string change, string? inCode = null) =>
+        audience => audience.Source == SystemSource.Code && inCode is not null ? inCode : audience.Edit(change);
+
+    private static string? AdviceOnSnapshots(Audience audience) => audience.Source == SystemSource.BuiltIn
+        ? audience.SnapshotAdvice
+        : "Lower the nodes' snapshot threshold, and retain fewer log entries";
+
+    /// <summary>The functions of a unit test cannot resend a write.</summary>
+    private static string? AdviceOnSessions(Audience audience) =>
+        audience.Source == SystemSource.Code ? null : audience.Edit("If it has client sessions, add 'detects-duplicates'");
+
+    private static Prerequisite Disks(string id, string reason, Func<Audience, string?> advice) => new(id, reason, advice)
+    {
+        AlsoEnables = "power cuts",
+        Rules = rule => rule.RestartsNodes,
+        Activities = activity => activity.Trigger == TriggerClass.TornWrite,
         Situations = situation => Needs(situation, FaultKind.Power) || Needs(situation, FaultKind.Disk),
     };
 
     /// <param name="kind">The fault family that needs the command; null if real-time tests do not use it by default.</param>
-    private static Prerequisite Command(string id, string fields, string command, FaultKind? kind) =>
-        new(id, $"Add {fields} under 'operator' in the target file")
+    private static Prerequisite Command(string id, string purpose, string fields, string command, FaultKind? kind) =>
+        new(id, $"no command for {purpose} is known", Field($"Add {fields} under 'operator'"))
         {
             Activities = activity => activity.Command == command,
             Situations = situation => Needs(situation, kind),

@@ -27,9 +27,6 @@ public sealed record SubjectStatus(string Name, Validity Validity, string Why)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Obstacle { get; init; }
 
-    /// <summary>For each fault, the number of steps of the activity at which it took effect.</summary>
-    public IReadOnlyDictionary<string, int> Accidents { get; init; } = new Dictionary<string, int>();
-
     /// <summary>The number of possible single-fault tests of the activity; 0 if its steps were not counted.</summary>
     public int Pairs { get; init; }
 

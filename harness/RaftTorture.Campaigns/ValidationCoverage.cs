@@ -15,6 +15,10 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
 
     public ILookup<Method, CaseResult> Results => results;
 
+    /// <summary>How many tests of the given methods have passed.</summary>
+    public int PassedTests(params Method[] methods) =>
+        methods.SelectMany(method => ledger[method].Entries).Where(entry => entry.Outcome is TrialOutcome.Passed).Sum(entry => entry.Count);
+
     public IReadOnlyList<SubjectStatus> Rules => field ??= Merge(Method.Rules);
 
     public IReadOnlyList<SubjectStatus> Activities => field ??= Merge(Method.Fuzz);
@@ -34,15 +38,14 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
     public IReadOnlyList<string> CheckLines => (FailedCheck ?? results[Method.Check].FirstOrDefault())?.Output
         .Where(line => !line.StartsWith(PassedStep, StringComparison.Ordinal)).ToList() ?? [];
 
-    /// <summary>How many single faults have taken effect; null if the search has not yet counted the steps of any activity.</summary>
-    public int? FaultsTried => Activities.Sum(item => item.Accidents.Values.Sum()) is var tried
-        && (tried > 0 || Activities.Any(item => item.Pairs > 0)) ? tried : null;
-
     /// <summary>The fault classes of the activities whose steps this validation or an earlier one has counted.</summary>
     public FaultClasses FaultClasses => field ??=
         new((plan.ClassAges?.IntersectBy(part.Activities, each => each.Key) ?? []).ToDictionary(), Activities);
 
     public ClassCoverage Classes => field ??= FaultClasses.Total;
+
+    /// <summary>How many fault classes a longer search would cover. It is 0 if the search has covered none.</summary>
+    public int OpenClasses => Classes.Covered == 0 ? 0 : Activities.Where(item => item.LackedTime).Sum(item => item.Coverage?.Open ?? 0);
 
     public KnownBugCoverage KnownBugs => KnownBugCoverage.Count(Activities.SelectMany(item => item.KnownBugs?.Values ?? []));
 
@@ -52,13 +55,6 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
     /// <summary>The methods that could not run, each with the reason.</summary>
     public IEnumerable<(Method Method, string Why)> Skipped =>
         results.Where(same => ResultsOf(same.Key) is []).Select(same => (same.Key, same.First().Sentence));
-
-    /// <summary>Each test that was inconclusive, and whether it still is.</summary>
-    public IEnumerable<(string Why, bool IsOpen)> InconclusiveTests =>
-        from tests in ValidationResults.MainMethods.Append(Method.Operations).Select(method => ledger[method])
-        from entry in tests.Entries.Where(each => each.Outcome is TrialOutcome.Inconclusive).DistinctBy(each => (each.Subject, each.Trial))
-        select (((TrialOutcome.Inconclusive)entry.Outcome).Why,
-            tests.InconclusiveOf(entry.Subject).Any(open => open.Trial == entry.Trial));
 
     /// <summary>False if no rule or activity has a result, and something other than time has blocked one.</summary>
     public bool MayTestMore => Rules.Concat(Activities).Where(item => !item.IsSkipped).ToList() is var items
@@ -92,6 +88,7 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
     });
 
     /// <summary>Suggests a budget in which every test could run, at the pace of the slowest method so far.</summary>
+    /// <remarks>The rules, activities and situations come before the fault classes, because the verdict depends on them.</remarks>
     public string BudgetAdvice()
     {
         var situations = Situations.ToLookup(each => each.Name, each => each.WhyNot);
@@ -100,8 +97,11 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
             .Select(items => (Done: items.Count(item => !item.IsSkipped && !IsLate(item)), Late: items.Count(IsLate)))
             .Append((Done: setUp.Count, Late: situations.Except(setUp).Count(reasons => reasons.Contains(Coverage.NoTurn))))
             .Max(each => each.Done == 0 ? 1 : 1 + ((double)each.Late / each.Done));
-        return factor > 1 ? $"set --budget to about {Math.Ceiling(plan.BudgetMinutes * factor):0} minutes"
-            : $"set --budget to more than {Count(plan.BudgetMinutes, "minute")}";
+        var minutes = plan.BudgetMinutes * factor;
+        if (factor == 1 && OpenClasses > 0 && !Rules.Concat(Activities).Any(IsLate))
+            minutes += Math.Max(1, ResultsOf(Method.Fuzz).Average(result => result.Seconds) / 60 * OpenClasses / Classes.Covered);
+        return minutes > plan.BudgetMinutes ? $"Set --budget to about {Math.Ceiling(minutes):0} minutes"
+            : $"Set --budget to more than {Count(plan.BudgetMinutes, "minute")}";
     }
 
     /// <summary>Whether only the time limit has kept a test from being decided.</summary>
@@ -139,14 +139,15 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
             && !ledger[method].InconclusiveOf(same.Key).Any()
                 ? same.Select(item => item.FailedSetup).LastOrDefault(why => why is not null)
                 : null;
-        var hits = same.SelectMany(item => item.Accidents).AggregateBy(each => each.Key, 0, (sum, each) => sum + each.Value);
         var (pairs, tried) = (same.Max(item => item.Pairs), same.SelectMany(item => item.Tried).Distinct().ToList());
         var combined = same.Sum(item => item.Combined);
         var counts = Count(tried.Count, "distinct fault") + (combined > 0 ? $" and {Count(combined, "random sequence")}" : "");
         var classes = MergeStates(same.Select(item => item.Classes));
         return best with
         {
-            Why = pairs > 0 && best.HasPassed ? $"no finding in {counts}" : failedSetup ?? best.Why,
+            Why = pairs > 0 && best.HasPassed ? $"no finding in {counts}"
+                : pairs > 0 && best.Validity == Validity.Invalid ? $"it failed, with {counts} tried"
+                : failedSetup ?? best.Why,
             FailedSetup = failedSetup,
             Combined = combined,
             Coverage = classes is not null ? ClassCoverage.Count(classes.Values)
@@ -156,7 +157,6 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
             KnownBugs = MergeStates(same.Select(item => item.KnownBugs)),
             Counted = same.Select(item => item.Counted).LastOrDefault(steps => steps is not null),
             LackedTime = same.All(item => item.LackedTime),
-            Accidents = hits.ToDictionary(),
             Pairs = pairs,
             Tried = tried,
         };

@@ -38,7 +38,7 @@ public sealed record ValidationSummary : CampaignSummary
     public IReadOnlyList<IReadOnlyList<Finding>> Entries { get; }
 
     /// <summary>What was not tested: first the blockers, then advice in an order in which each step is possible.</summary>
-    public IReadOnlyList<CoverageGap> Gaps => field ??= IsRetest || Coverage.FailedCheck is not null ? [] : CoverageGap.Find(this);
+    internal IReadOnlyList<CoverageGap> Gaps => field ??= IsRetest || Coverage.FailedCheck is not null ? [] : CoverageGap.Find(this);
 
     public bool IsRetest => Plan.IsRetest;
 
@@ -62,11 +62,21 @@ public sealed record ValidationSummary : CampaignSummary
     public IReadOnlyList<IReadOnlyList<Finding>> DetailedEntries => !IsRetest || Plan.Baseline is not null ? Entries
         : [.. Entries.Where(entry => entry.Any(each => each.Expected is null && Known.All(known => known.Id != each.Id)))];
 
-    /// <summary>Such as "1 finding; 17 rules passed, 210 of 349 fault classes covered, 6 runs valid".</summary>
+    /// <summary>Such as "1 finding; 17 rules and 612 tests passed".</summary>
     public override string Summary =>
         Coverage.FailedCheck is not null && Findings is [] ? "nothing was tested, because target check failed"
         : IsRetest ? Retest.Summarize(Retests) + (NewFindings.Count() is > 0 and var count ? $"; {Count(count, "new finding")}" : "")
         : $"{SummarizeFindings()}; {SummarizeMethods()}";
+
+    /// <summary>The situations of the real-time tests, each once, with the reason of <see cref="WhyNotTested"/>.</summary>
+    internal IEnumerable<SituationCoverage> Situations => Coverage.Situations.GroupBy(each => each.Name).Select(same => same.First() with
+    {
+        Begun = same.Sum(each => each.Begun),
+        Built = same.Sum(each => each.Built),
+        WhyNot = WhyNotTested(Method.Run, same.Key),
+    });
+
+    internal Untested Untested => field ??= new(this);
 
     /// <summary>
     /// The last line of each case, including those on the baseline and those that were interrupted before they had a result.
@@ -110,12 +120,29 @@ public sealed record ValidationSummary : CampaignSummary
         .. Results.Unfinished.Where(_ => IsComplete).Select(each => $"the result of '{each}' is missing"),
         .. Coverage.FailedCheck is { } check ? [$"target check failed: {check.Sentence}"]
             : IsRetest ? Retests.Where(each => each is { Status: not RetestStatus.Fixed, IsAccepted: false }).Select(each => each.Sentence)
-            : Obligations.Unmet(),
+            : Obligations.Unmet(Untested).Select(Plan.Audience.Reword),
+        .. UnexplainedForecastFailures.Select(failure => $"a test of the forecast failed, and no later test did: {failure}"),
         .. Findings.Where(each => !each.IsAccepted && !each.IsBlamed)
             .Select(each => $"{each.Id} may be a regression: {each.Baseline!.Basis}"),
-        .. Outstanding.Select(known => $"{known.Id} did not occur again, but an earlier validation saw it on this very build. "
-            + "Fix it, or list it under 'expected'"),
+        .. Outstanding.Select(known => Plan.Audience.WithEdit(
+            $"{known.Id} did not occur again, but an earlier validation saw it on this very build", "Fix it, or list it under 'expected'")),
     ];
+
+    /// <summary>The forecast does not name its failures. It leaves that to the sweeps, which run the same tests.</summary>
+    private IEnumerable<string> UnexplainedForecastFailures => Results[Method.Rules].Failures.Concat(Results[Method.Fuzz].Failures).Any()
+        ? []
+        : Lines.Select(line => line.Forecast?.Failure).OfType<string>();
+
+    /// <summary>Says why something was not tested, and what the user can do about it.</summary>
+    /// <param name="name">A rule, an activity, an operation or a real-time situation.</param>
+    /// <param name="fault">A kind of fault in the activity, to ask why it was not injected at all its steps.</param>
+    /// <returns>Null if it has passed or failed.</returns>
+    public string? WhyNotTested(Method method, string name, string? fault = null)
+    {
+        var hasFailed = Coverage.SubjectsOf(method).Any(item => item.Name == name && item.Validity == Validity.Invalid);
+        var why = fault is not null ? Untested.WhyNotCovered(name, fault) : hasFailed ? null : Untested.Why(method, name);
+        return why is null ? null : Plan.Audience.Reword($"{why}");
+    }
 
     internal override IReadOnlyList<TestResult> ResultsFor(IEnumerable<Reproducer> known) => Replays.Current;
 
@@ -143,27 +170,25 @@ public sealed record ValidationSummary : CampaignSummary
         var (expected, blamed) = (Entries.Count(entry => entry[0].Expected is not null), Entries.Count(entry => entry[0].IsBlamed));
         var openBugs = Entries.Count(entry => entry[0].IsAccepted) - expected;
         var undecided = Entries.Count(entry => !entry[0].IsAccepted) - blamed + Outstanding.Count();
-        var inconclusive = Coverage.InconclusiveTests.Count(each => each.IsOpen);
+        var inconclusive = ValidationResults.MainMethods.Append(Method.Operations).Sum(method => Results[method].Inconclusive.Count());
         var noun = Plan.Baseline is null ? "finding" : "regression";
 
-        // An undecided failure may be a regression.
         string?[] parts =
         [
             blamed > 0 ? Count(blamed, noun) : undecided == 0 ? $"no {noun}" : null,
-            undecided > 0 ? Count(undecided, "undecided failure") : null,
+            undecided > 0 ? Count(undecided, $"possible {noun}") : null,
             openBugs > 0 ? Count(openBugs, "open bug") : null,
         ];
         return string.Join(", ", parts.OfType<string>())
             + (expected > 0 ? $" besides {expected} expected" : "")
-            + (inconclusive > 0 ? $", {Count(inconclusive, "test")} inconclusive" : "");
+            + (inconclusive > 0 ? $", {Count(inconclusive, "test")} with an unknown result" : "");
     }
 
     private string SummarizeMethods()
     {
-        var faults = Coverage.Classes.All > 0 ? $"{Coverage.Classes}"
-            : Coverage.FaultsTried is { } tried ? $"{Count(tried, "fault")} tried" : "no fault tried";
-        var runs = Count(Coverage.ResultsOf(Method.Run).Count(result => result.Validity == Validity.Valid), "run");
-        var skipped = Coverage.Skipped.Any() ? $"; skipped: {string.Join(", ", Coverage.Skipped.Select(each => each.Method.Word()))}" : "";
-        return $"{Count(Coverage.Rules.Count(rule => rule.HasPassed), "rule")} passed, {faults}, {runs} valid{skipped}";
+        var rules = Count(Coverage.Rules.Count(rule => rule.HasPassed), "rule");
+        var tests = Count(Coverage.PassedTests(Method.Rules, Method.Fuzz, Method.Run, Method.Operations), "test");
+        var skipped = string.Join(", ", Coverage.Skipped.Select(each => each.Method.Word()));
+        return $"{rules} and {tests} passed{(skipped is "" ? "" : $"; not tested: {skipped}")}";
     }
 }

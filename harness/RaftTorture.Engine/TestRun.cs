@@ -357,8 +357,7 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
     {
         var name = SystemCatalog.FromAnywhere(system);
         var file = SystemCatalog.TargetFileOf(name.Name);
-        var isShipped = ShippedFiles.Systems.Contains(name.Name) && file == ShippedFiles.TargetOf(name.Name);
-        return $"{(file is null || isShipped ? name : name with { Name = FullPath(file) })}";
+        return $"{(file is null || SystemCatalog.IsShipped(name.Name) ? name : name with { Name = FullPath(file) })}";
     }
 
     private static string FullPath(string word) => File.Exists(word) ? Path.GetFullPath(word) : word;

@@ -151,9 +151,13 @@ public abstract record TrialOutcome
         /// <summary>The command and the flag that reproduce it; null if it is the only test.</summary>
         public string? Command { get; init; }
 
-        public string Describe() =>
-            $"{Message}. {(Command is null ? "" : $"`{Command}` reproduces it. ")}"
-            + $"To fail on this, add '{Check}' to 'fail-on' in the target file.";
+        /// <param name="audience">Null for a user with a target file.</param>
+        internal string Describe(Audience? audience = null)
+        {
+            audience ??= new(SystemSource.TargetFile);
+            var repeat = Command is null || audience.Source == SystemSource.Code ? "" : $". `{Command}` reproduces it";
+            return audience.WithEdit(Message + repeat, $"To fail on this, add '{Check}' to 'fail-on'") + ".";
+        }
     }
 
     /// <summary>The situation was not set up, or the fault's step was never reached. Nothing was learned.</summary>

@@ -95,6 +95,12 @@ public static class SystemCatalog
         : IsTargetFile(name) ? name
         : ShippedFiles.FindTarget(name);
 
+    /// <summary>Whether a name refers to a shipped target file, and not to the user's copy of it.</summary>
+    internal static bool IsShipped(string name) => ShippedFiles.Systems.Contains(name) && TargetFileOf(name) == ShippedFiles.TargetOf(name);
+
+    /// <param name="system">Null for the reference system.</param>
+    internal static Audience AudienceOf(SystemFactory? system) => system?.Audience() ?? new(SystemSource.BuiltIn);
+
     /// <summary>The value of <c>--system</c> with the full paths of its programs, because nodes start in other directories.</summary>
     internal static SystemName FromAnywhere(string system)
     {
@@ -107,7 +113,11 @@ public static class SystemCatalog
         if (BuiltIn.FirstOrDefault(system => system.Name == name) is { } builtIn)
             return builtIn.In(version);
         if (TargetFileOf(name) is { } file)
-            return DescribedSystem.KindOf(name, new TargetSource(file, version) { MayBeIncomplete = mayBeIncomplete });
+        {
+            var described = DescribedSystem.KindOf(name, new TargetSource(file, version) { MayBeIncomplete = mayBeIncomplete });
+            return described with { Audience = () => new(IsShipped(name) ? SystemSource.BuiltIn : SystemSource.TargetFile) };
+        }
+
         throw new PlanException(name == Plan.ReferenceSystem
             ? "the reference system has no versions: name its program with --node-binary"
             : $"unknown system '{name}': choose one of {string.Join(", ", Names)}, or name a target file (.yaml)");
@@ -132,6 +142,9 @@ internal sealed record BuiltInSystem(string Name, string Program, string Hint, F
 
     public Func<Plan, NodeChecks> Checks { get; init; } = _ => new();
 
+    /// <summary>Returns the <see cref="Audience.SnapshotAdvice"/> for a program.</summary>
+    public Func<string, string?> SnapshotAdvice { get; init; } = _ => null;
+
     /// <summary>The command that prints the version of a program.</summary>
     public Func<string, ImmutableArray<string>> VersionCommand { get; init; } = program => [program, "--version"];
 
@@ -149,6 +162,7 @@ internal sealed record BuiltInSystem(string Name, string Program, string Hint, F
         {
             Options = Options,
             Checks = Checks,
+            Audience = () => new(SystemSource.BuiltIn) { SnapshotAdvice = SnapshotAdvice(program) },
             Installation = _ => installation,
             Files = _ => ExternalProgram.Locate(program) is { } path ? [path] : [],
         };

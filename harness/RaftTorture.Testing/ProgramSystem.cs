@@ -74,6 +74,11 @@ public sealed class ProgramSystem(params ImmutableArray<string> command) : ISyst
     /// </summary>
     public Func<NodePlace, CancellationToken, Task<bool>>? IsLeader { get; init; }
 
+    /// <summary>
+    /// Like <see cref="IsLeader"/>, which it replaces, but with the node's term and applied index. The voting rules need the term.
+    /// </summary>
+    public Func<NodePlace, CancellationToken, Task<RaftStatus>>? Status { get; init; }
+
     public string Name => command.IsEmpty && TargetFile is not null ? Path.GetFileNameWithoutExtension(TargetFile)
         : Container is not null || command.IsEmpty ? "raft"
         : Path.GetFileNameWithoutExtension(command.FirstOrDefault(word => word.EndsWith(".dll", StringComparison.Ordinal)) ?? command[0]);
@@ -161,7 +166,7 @@ public sealed class ProgramSystem(params ImmutableArray<string> command) : ISyst
         system.Hooks = new CodeHooks(
             [.. functions.OfType<string>(), .. Operations],
             hasClient ? (home, all) => new ProgramClient(this, PlaceOf(home, all)) : null,
-            IsLeader is null ? null : ObserveAsync);
+            Status is null && IsLeader is null ? null : ObserveAsync);
         return system;
 
         NodePlace PlaceOf(NodeEndpoint home, IReadOnlyList<NodeEndpoint> all)
@@ -176,8 +181,8 @@ public sealed class ProgramSystem(params ImmutableArray<string> command) : ISyst
             timeout.CancelAfter(StatusTimeout);
             try
             {
-                var isLeader = await IsLeader(PlaceOf(node, all), timeout.Token).WaitAsync(timeout.Token);
-                return new NodeStatus(node.Node, Term: 0, isLeader, CommitIndex: 1, AppliedIndex: long.MaxValue);
+                var status = await AskStatusAsync(PlaceOf(node, all), timeout.Token).WaitAsync(timeout.Token);
+                return new NodeStatus(node.Node, status.Term, status.IsLeader, CommitIndex: 1, status.Applied ?? long.MaxValue);
             }
             catch (Exception) when (!cancellationToken.IsCancellationRequested) // A user's function may throw anything.
             {
@@ -185,6 +190,9 @@ public sealed class ProgramSystem(params ImmutableArray<string> command) : ISyst
             }
         }
     }
+
+    private async Task<RaftStatus> AskStatusAsync(NodePlace node, CancellationToken cancellationToken) =>
+        Status is null ? new(await IsLeader!(node, cancellationToken), term: 0) : await Status(node, cancellationToken);
 
     /// <param name="plan">Sets the options of the target file; null for their defaults.</param>
     private TargetFile Described(Plan? plan)
@@ -229,6 +237,19 @@ public sealed class ProgramSystem(params ImmutableArray<string> command) : ISyst
 /// <param name="Address">Its address for clients, <c>host:port</c>.</param>
 /// <param name="All">The addresses of all nodes by name, for clients that follow redirects.</param>
 public sealed record NodePlace(string Node, string Address, IReadOnlyDictionary<string, string> All);
+
+/// <summary>What a node says about itself. Take all values from one response, or a role may be paired with a later term.</summary>
+/// <param name="isLeader">Whether it claims to lead.</param>
+/// <param name="term">Its current term.</param>
+/// <param name="applied">The index of the last entry that it has applied; null if that is not known.</param>
+public sealed class RaftStatus(bool isLeader, long term, long? applied = null)
+{
+    internal bool IsLeader => isLeader;
+
+    internal long Term => term;
+
+    internal long? Applied => applied;
+}
 
 /// <summary>
 /// Thrown by a function of a <see cref="ProgramSystem"/> if the operation certainly did not happen and never will, for example because the

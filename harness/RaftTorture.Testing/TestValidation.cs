@@ -37,10 +37,14 @@ internal static class TestValidation
         plan = retested is null ? plan.WithSaved(saved) : Retest.Create(plan, saved, areNamed: false);
         var path = Path.Combine(Torture.Store, plan.Name, $"{DateTimeOffset.UtcNow:yyyyMMddTHHmmss}-{Guid.NewGuid().ToString("n")[..6]}");
         var directory = CampaignDirectory.At(path, new CampaignIdentity(plan, Program: "", Shard.Whole));
-        var cases = new ValidationCases(subject, directory, (each, files, end) => StartAsync(makeSystem, each, files, end));
+        var cases = new ValidationCases(subject, directory, (each, files, end) => StartAsync(makeSystem, each, files, end))
+        {
+            Forecasted = retested is null ? forecast => Console.WriteLine(string.Join('\n', forecast.Lines(plan))) : null,
+        };
         var isComplete = await new CampaignRun(plan, Shard.Whole, directory, _ => cases, report: _ => { }).PlayAsync(interrupt);
         var outcome = directory.Summarize(isComplete);
-        var (_, text) = CampaignOutput.Save(outcome, path, trend: null, Console.WriteLine);
+        var trend = CampaignOutput.Save(outcome, path, trend: null, Console.WriteLine).Trend;
+        var text = ValidationTerminal.Render(new((ValidationSummary)outcome, trend), path);
         var (validity, report) = (outcome.Validity, directory.In(CampaignPage.FileName));
         if (validity == Validity.Valid)
         {
@@ -51,7 +55,7 @@ internal static class TestValidation
 
         if (test.IsNUnit)
             TestContext.AddTestAttachment(report, $"{CampaignPage.FileName} of {plan.Name}");
-        return new Verdict(name, validity, $"{text}\nThe report is {report}") { Facts = [new(FailedRun.AttachmentFact, report)] };
+        return new Verdict(name, validity, $"{outcome.Summary}\n\n{text}") { Facts = [new(FailedRun.AttachmentFact, report)] };
     }
 
     private static string WorldOf(Plan template, ISystem system) =>

@@ -76,7 +76,7 @@ public class NightTests : ValidationFixture
 
         var repeat = night.Ended.Single(each => each.Case.IsRepeat);
         Assert.That((repeat.Case.RetryOf, repeat.Start, repeat.End <= 618), Is.EqualTo((first, night.Search.End, true)));
-        Assert.That(outcome.Coverage.InconclusiveTests.Select(each => each.IsOpen), Is.EqualTo([false]));
+        Assert.That(outcome.Results[Method.Run].Inconclusive, Is.Empty);
 
         CaseResult? Stall(CampaignCase each, int now)
         {

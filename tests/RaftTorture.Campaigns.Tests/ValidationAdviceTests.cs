@@ -2,7 +2,8 @@ using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
-using Spectre.Console;
+using RaftTorture.Scenarios.Faults.Paced;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns.Tests;
 
@@ -14,7 +15,7 @@ public class ValidationAdviceTests : ValidationFixture
     {
         var outcome = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, Held, Late("old-vote"), Late("majority")) : null);
 
-        Assert.That(outcome.Reservations.Single(), Does.EndWith("because the time was up: set --budget to about 30 minutes"));
+        Assert.That(outcome.Reservations.Single(), Does.EndWith("the time was up. Set --budget to about 30 minutes"));
     }
 
     [Test]
@@ -53,7 +54,7 @@ public class ValidationAdviceTests : ValidationFixture
     {
         var outcome = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, Late("old-vote")) : null);
 
-        Assert.That(outcome.Reservations.Single(), Does.EndWith("set --budget to more than 10 minutes"));
+        Assert.That(outcome.Reservations.Single(), Does.EndWith("Set --budget to more than 10 minutes"));
     }
 
     [Test]
@@ -69,7 +70,7 @@ public class ValidationAdviceTests : ValidationFixture
         });
 
         var first = outcome.Gaps[0];
-        Assert.That(first.Sentence, Is.EqualTo("one-vote could not be tested, most likely because the leader keeps campaigning."));
+        Assert.That((first.Why.Kind, first.Names.Single()), Is.EqualTo((GapKind.Blocker, "one-vote")));
         Assert.That(FileOf(outcome, "summary.md"), Does.Not.Contain("budget"));
     }
 
@@ -94,7 +95,7 @@ public class ValidationAdviceTests : ValidationFixture
         });
 
         var unfolded = Regex.Replace(FileOf(outcome, "report.html"), """(?s)<details class="more">(.*?</summary>).*?</details>""", "$1");
-        Assert.That(new[] { TerminalOf(outcome), unfolded }, Has.All.Contain("set --budget to about 20 minutes"));
+        Assert.That(new[] { TerminalOf(outcome), unfolded }, Has.All.Contain("Set --budget to about 20 minutes"));
         Assert.That(unfolded, Does.Contain("n1 loses a write.").And.Contain("Add &#39;digest&#39;"));
     }
 
@@ -107,14 +108,60 @@ public class ValidationAdviceTests : ValidationFixture
         Assert.That(TerminalOf(outcome).ReplaceLineEndings("\n").Split('\n').Intersect(lines), Is.EqualTo(lines[1..3]));
     }
 
-    private static string TerminalOf(ValidationSummary outcome)
+    [Test]
+    public async Task The_terminal_and_the_files_give_the_same_reason()
     {
-        using var text = new StringWriter();
-        var console = AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(text), ColorSystem = ColorSystemSupport.NoColors });
-        (console.Profile.Width, console.Profile.Capabilities.Ansi) = (200, false);
-        ValidationTerminal.Write(console, new(outcome, new()), "files");
-        return text.ToString();
+        var outcome = await PlayAsync(Lacking);
+        var reason = outcome.WhyNotTested(Method.Rules, "old-vote")!;
+
+        string[] reports = [TerminalOf(outcome), FileOf(outcome, "summary.md"), FileOf(outcome, "junit.xml")];
+        Assert.That(reason, Is.EqualTo($"{Prerequisite.Term.Explain(Campaign.Audience)}"));
+        Assert.That(reports, Has.All.Contain(reason));
+        Assert.That(outcome.WhyNotTested(Method.Rules, Held.Name), Is.Null);
     }
+
+    [TestCase("TargetFile", true, true)]
+    [TestCase("BuiltIn", false, true)]
+    [TestCase("Code", true, false)]
+    public async Task Advice_names_a_target_file_or_a_flag_only_if_the_user_can_have_one(string source, bool hasFile, bool hasFlags)
+    {
+        Campaign = Campaign with { Audience = new(Enum.Parse<SystemSource>(source)), WhyNoPowerCuts = "no root" };
+
+        var outcome = await PlayAsync(Lacking);
+
+        var text = TerminalOf(outcome) + FileOf(outcome, "results.json");
+        Assert.That((text.Contains("target file"), text.Contains(" --")), Is.EqualTo((hasFile, hasFlags)), text);
+    }
+
+    [Test]
+    public async Task The_terminal_counts_exactly_the_gaps_that_it_leaves_to_the_report()
+    {
+        var outcome = await PlayAsync(Lacking);
+
+        var section = TerminalOf(outcome).Split("\nNot tested\n")[1];
+        var more = int.Parse(Regex.Match(section, @"has (\d+) more").Groups[1].Value);
+        Assert.That(Regex.Count(section, "(?m)^  - ") - 1 + more, Is.EqualTo(outcome.Gaps.Count));
+    }
+
+    [Test]
+    public async Task A_situation_has_the_reason_of_the_run_that_got_furthest_with_it()
+    {
+        SituationCoverage[] attempts = [new("blackout", 0, 0, [], Coverage.NoTurn), new("blackout", 1, 0, [], "no leader")];
+
+        var outcome = await PlayAsync(each => each.Method == Method.Run ? ScriptedPlayer.Valid(each) with { Coverage = attempts } : null);
+
+        Assert.That(outcome.Situations.Single().WhyNot, Is.EqualTo("no leader"));
+        Assert.That(outcome.Gaps.Single(gap => gap.Names.Contains("blackout")).Why.Reason, Is.EqualTo("no leader"));
+    }
+
+    private static CaseResult? Lacking(CampaignCase each) => each.Method switch
+    {
+        Method.Rules => Tested(each, Held, Late("majority"), new("old-vote", Validity.Unknown, "no term") { IsSkipped = true }),
+        Method.Fuzz => Tested(each, Hit) with { Lacks = [.. Prerequisite.All.Skip(1).Select(prerequisite => prerequisite.Id)] },
+        _ => null,
+    };
+
+    private static string TerminalOf(ValidationSummary outcome) => ValidationTerminal.Render(new(outcome, new()), "files");
 
     private static SubjectStatus Late(string name) => new(name, Validity.Unknown, "the time limit was reached") { LackedTime = true };
 }

@@ -16,7 +16,6 @@ public abstract class ValidationFixture
     {
         Pairs = 40,
         Coverage = new(Covered: 1, NotTriggered: 0, All: 20),
-        Accidents = new Dictionary<string, int> { ["lost"] = 1 },
         Tried = ["catch-up/behind: lost at message 1"],
     };
 

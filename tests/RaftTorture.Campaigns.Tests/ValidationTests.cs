@@ -25,7 +25,7 @@ public class ValidationTests : ValidationFixture
         Assert.That(Played.Sum(each => each.Method == Method.Check ? 0 : each.TimeLimitSeconds), Is.InRange(600, 618));
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
         Assert.That(outcome.Summary, Does.Match(
-            @"^no finding; 1 rule passed, 1 of 20 fault classes covered, \d runs? valid$"));
+            @"^no finding; 1 rule and \d tests passed$"));
     }
 
     [Test]
@@ -354,7 +354,7 @@ public class ValidationTests : ValidationFixture
 
         Assert.That(Played.Count(each => each.Method == Method.Fuzz), Is.EqualTo(1));
         Assert.That((outcome.Validity, outcome.Gaps[0].Title), Is.EqualTo((Validity.Valid, "needs 3 nodes")));
-        Assert.That(outcome.Summary, Does.EndWith("skipped: fuzz"));
+        Assert.That(outcome.Summary, Does.EndWith("not tested: fuzz"));
     }
 
     [Test]
@@ -448,7 +448,7 @@ public class ValidationTests : ValidationFixture
         var outcome = await PlayAsync(_ => null);
 
         Assert.That(Played[0].Method, Is.EqualTo(Method.Rules));
-        Assert.That(outcome.Summary, Does.StartWith("1 finding; 1 rule passed"));
+        Assert.That(outcome.Summary, Does.StartWith("1 finding; 1 rule and"));
 
         CaseResult Interrupted(CampaignCase each)
         {
@@ -608,7 +608,7 @@ public class ValidationTests : ValidationFixture
         var outcome = await PlayAsync(_ => null);
 
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
-        Assert.That(outcome.Gaps.Single(gap => gap.IsOfOptions).Sentence, Does.Contain("reads=lease, reads=stale, sync=on."));
+        Assert.That(outcome.Gaps.Select(gap => gap.Gain), Does.Contain("reads=lease, reads=stale, sync=on"));
     }
 
     [Test]

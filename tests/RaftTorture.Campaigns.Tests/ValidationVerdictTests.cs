@@ -202,7 +202,7 @@ public class ValidationVerdictTests : ValidationFixture
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
         Assert.That(
             FileOf(outcome, "summary.md"),
-            Does.Contain("9 tests did not check whether each majority serves, because the voters changed"));
+            Does.Contain("whether each majority serves, in 9 tests: the voters changed"));
     }
 
     [TestCase(Validity.Unknown)]

@@ -12,25 +12,13 @@ public class ValidationProgressTests
         var plan = Validation.Create("test", "my.yaml", "netns", 3.5, [Method.Rules, Method.Fuzz]);
         var soFar = (ValidationSummary)CampaignSummary.Of(plan, Shard.Whole, new([], [], []));
         var progress = new ValidationProgress(each => each.Method == Method.Rules
-            ? ("all counts", "5 of 21 rules passed, 0 failed", [])
-            : ("all counts", "7 tests, 1 failed", ["crash-panic-runtime-error-invalid-memory-address"]));
+            ? ("5 of 21 rules passed, 0 failed", [])
+            : ("7 tests, 1 failed", ["crash-panic-runtime-error-invalid-memory-address"]));
 
         var (line, _) = progress.Describe(TimeSpan.FromSeconds(65), soFar, [Running(Method.Rules), Running(Method.Fuzz)]);
 
         Assert.That(line, Is.EqualTo(
             "1:05 of 3:30  found crash-panic-runtime-error-inval…; fuzz: 7 tests, 1 failed; rules: 5 of 21 rules passed, 0 failed"));
-    }
-
-    [Test]
-    public void A_method_that_runs_alone_shows_all_its_counts()
-    {
-        var plan = Validation.Create("test", "my.yaml", "netns", 3.5, [Method.Fuzz]);
-        var soFar = (ValidationSummary)CampaignSummary.Of(plan, Shard.Whole, new([], [], []));
-        var progress = new ValidationProgress(_ => ("all counts", "brief counts", []));
-
-        var (line, _) = progress.Describe(TimeSpan.Zero, soFar, [Running(Method.Fuzz)]);
-
-        Assert.That(line, Does.EndWith("fuzz: all counts"));
     }
 
     private static CampaignCase Running(Method method) => new(0, "netns", "my.yaml", null, null, 1) { Method = method };

@@ -117,7 +117,7 @@ public class FuzzTests : SweepFixture
 
         Assert.That(exitCode, Is.EqualTo(ExitCode.Unknown), output + error);
         var skipped = XDocument.Load(Path.Combine(run.RunDirectory, "junit.xml")).Descendants("skipped").ToList();
-        Assert.That(skipped.Select(each => each.Attribute("message")!.Value), Has.Exactly(3).Contains("needs 'transfer' under"));
+        Assert.That(skipped.Select(each => each.Attribute("message")!.Value), Has.Exactly(3).Contains("Add 'transfer' under"));
         Assert.That($"{run.Results()}", Does.Contain("power cuts need root"));
     }
 

@@ -288,7 +288,7 @@ public class RulesTests : SweepFixture
         var (exitCode, output, error) = await run.EndAsync();
 
         Assert.That(exitCode, Is.EqualTo(2), output + error);
-        Assert.That(output, Does.Contain("needs 'leader' in the target file"));
+        Assert.That(output, Does.Contain("Add 'leader' in the target file"));
     }
 
     /// <remarks>

@@ -25,6 +25,7 @@ public class ValidateTests : SweepFixture
 
         Assert.That(exitCode, Is.EqualTo(ExitCode.Invalid), output + error);
         Assert.That(output, Does.Contain("both lead term").And.Match(@"retest \S+ \S+/reproducers/\w+-vote\.yaml"));
+        Assert.That(error, Does.Match(@"[1-9]\d of \d+ rules and [1-9]\d of \d+ activities can run"));
         var files = Path.Combine(run.Store, "copy-validate", "latest");
         var ids = XDocument.Load(Path.Combine(files, "junit.xml")).Descendants("failure").Select(e => e.Parent!.Attribute("name")!.Value);
         Assert.That(ids.ToList(), Has.Some.EndsWith("-vote"));
@@ -55,9 +56,7 @@ public class ValidateTests : SweepFixture
         var (exitCode, output, error) = await rest.EndAsync();
 
         Assert.That((interrupted.ExitCode, exitCode), Is.EqualTo((ExitCode.Unknown, ExitCode.Valid)), output + error);
-        Assert.That(output, Does.Match(
-            @"no finding; [1-9]\d rules passed, [1-9][\d,]* of [\d,]+ fault classes covered.*, [1-9]\d* runs? valid"));
-        Assert.That(output, Does.Not.Contain("skipped:"));
+        Assert.That(output, Does.Match(@"no finding; [1-9]\d rules and [1-9][\d,]* tests passed\n"));
         Assert.That(File.ReadAllLines(trend), Has.Length.EqualTo(2));
     }
 

@@ -57,15 +57,15 @@ public sealed class TortureTests
     }
 
     [Test]
-    public async Task Rules_are_tested_in_the_lockstep_world()
+    public async Task A_voting_rule_is_tested_in_lockstep_if_the_status_has_a_term()
     {
         BeyondSdk.Need(() => OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "root on Linux", "run the tests as root");
-        var plan = new Plan { Seed = 1, World = "lockstep", Rules = ["first-read"], TimeLimitSeconds = 240 };
+        var plan = new Plan { Seed = 1, World = "lockstep", Rules = ["one-vote"], TimeLimitSeconds = 240 };
 
-        var verdict = await Torture.RunAsync(() => Raft(reportsLeader: true), plan);
+        var verdict = await Torture.RunAsync(() => Raft(reportsTerm: true), plan);
 
         Assert.That(verdict, Is.Valid);
-        Assert.That(verdict.Parts.Select(part => part.Checker), Is.EqualTo(["first-read"]));
+        Assert.That(verdict.Parts.Select(part => part.Checker), Is.EqualTo(["one-vote"]));
     }
 
     [Test, Slow, UsesAllCores]
@@ -78,6 +78,7 @@ public sealed class TortureTests
             new() { Seed = 1, StopAtViolation = true });
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Invalid), verdict.Summary);
+        Assert.That(verdict.Summary, Does.Contain("ProgramSystem.Status").And.Not.Match(@"<details|###|```|\s--[a-z]"));
         Assert.That(File.ReadAllText(Torture.Attachments(verdict).Single()), Does.Contain("seen by"));
     }
 
@@ -201,16 +202,24 @@ public sealed class TortureTests
         ContainerBuilder? container = null,
         Func<NodePlace, string, CancellationToken, Task<string?>>? read = null,
         string? targetFile = null,
-        bool reportsLeader = false) =>
+        bool reportsLeader = false,
+        bool reportsTerm = false) =>
         new("dotnet", Node, "--id", "{node}", "--bind", "{ip}", "--client-port", "{port.client}", "--peer-port", "{port.peer}", "--data", "{data}")
         {
             Container = container,
             TargetFile = targetFile,
             IsLeader = reportsLeader ? IsLeaderAsync : null,
+            Status = reportsTerm ? StatusAsync : null,
             ForEachOther = ["--peer", "{peer}"],
             Read = read ?? (async (node, key, late) => Answer(await ClientOf(node).ExecuteAsync(new KvCommand.Get(key), late))),
             Write = async (node, key, value, late) => Answer(await ClientOf(node).ExecuteAsync(new KvCommand.Put(key, value), late)),
         };
+
+    private static async Task<RaftStatus> StatusAsync(NodePlace node, CancellationToken cancellationToken)
+    {
+        var status = System.Text.Json.Nodes.JsonNode.Parse(await Http.GetStringAsync($"http://{node.Address}/status", cancellationToken))!;
+        return new((string?)status["role"] == "leader", (long)status["term"]!);
+    }
 
     private static async Task<bool> IsLeaderAsync(NodePlace node, CancellationToken cancellationToken) =>
         (await Http.GetStringAsync($"http://{node.Address}/status", cancellationToken)).Contains("\"role\":\"leader\"");

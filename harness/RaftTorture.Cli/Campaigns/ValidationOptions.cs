@@ -163,14 +163,15 @@ internal sealed class ValidationOptions
         ParseResult parsed, ValidationSubject subject, CampaignDirectory directory, TimeSpan spent, CancellationToken interrupt)
     {
         var (plan, maxJobs) = (directory.Identity.Plan, parsed.GetValue(Campaign.Jobs));
+        var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
+        using var line = new ProgressLine(Terminal.Open(Terminal.IsTerminal(output) ? output : error), TimeSpan.FromMinutes(1));
         var cases = new ValidationCases(subject, directory, StartAsync, maxJobs)
         {
+            Forecasted = plan.IsRetest ? null : forecast => line.Print(forecast.Lines(plan).Select(text => VisibleText.Of(text))),
             Shrinker = new RealCases(
                 plan, directory, OwnProgram.Command(), CampaignDefaults.FlagsOf, JobPool.For(plan.Worlds[0], maxJobs, _ => { })),
         };
         var run = new CampaignRun(plan, directory.Identity.Shard, directory, _ => cases, report: _ => { }) { Spent = spent };
-        var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
-        using var line = new ProgressLine(Terminal.Open(Terminal.IsTerminal(output) ? output : error), TimeSpan.FromMinutes(1));
         var running = Task.Run(() => run.PlayAsync(interrupt), CancellationToken.None);
         var progress = new ValidationProgress(cases.ProgressOf);
         while (await Task.WhenAny(running, Task.Delay(TimeSpan.FromSeconds(0.5), CancellationToken.None)) != running)

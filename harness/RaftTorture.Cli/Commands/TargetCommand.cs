@@ -1,5 +1,7 @@
 using System.CommandLine;
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Cli.Campaigns;
 using RaftTorture.Cli.Help;
 using RaftTorture.Docker.Compose;
 using RaftTorture.Engine;
@@ -136,7 +138,7 @@ public static class TargetCommand
             HelpName = "DIR",
             Description = "Keep the logs of a failure or a remark in a new folder below DIR. Default: the directory for temporary files.",
         };
-        var command = new DocumentedCommand("check", "Start a cluster, try each operation and command, and print what is wrong or missing.")
+        var command = new DocumentedCommand("check", "Try each operation and command on a cluster, and forecast what can be tested.")
         {
             path,
             new Example("raft-torture target check my-raft.yaml", "Tests my-raft.yaml in network namespaces."),
@@ -173,20 +175,30 @@ public static class TargetCommand
         try
         {
             await check.RunAsync(interrupt);
+            var isDefaultWorld = plan.World == (template.System is { NeedsImages: true } ? WorldCatalog.Docker : WorldCatalog.Netns);
+            var isDescribedWell = check.WrongSteps.All(step => step.Meaning > StepMeaning.Doubt);
+            var forecast = isDefaultWorld && isDescribedWell ? await ForecastAsync(template, directory.Value, output, interrupt) : null;
+            var isLockstepBroken = forecast is { IsBroken: true } && template.System?.Expected?.Gaps.ContainsKey("rules") is not true;
             var wrong = check.WrongSteps.Count();
-            isRight = wrong == 0;
+            isRight = wrong == 0 && !isLockstepBroken && forecast?.Failure is null;
             var run = $"{OwnProgram.Name} run --system {RepeatCommand.Quoted(plan.System)} --world {plan.World}"
                 + (plan.Traits().HasRemoteHosts ? $" --nodes {RepeatCommand.Quoted(string.Join(',', plan.Nodes))}" : "");
-            var isDefaultWorld = plan.World == (template.System is { NeedsImages: true } ? WorldCatalog.Docker : WorldCatalog.Netns);
             var next = isDefaultWorld ? $"{OwnProgram.Name} validate {RepeatCommand.Quoted(plan.System)}" : run;
-            var things = $"{wrong} {(wrong == 1 ? "check" : "checks")} failed.";
-            output.WriteLine(
-                isRight ? $"The target file works. Test the system with `{next}`."
-                : check.HasProposal ? $"Paste that into {plan.System}, and check it again."
-                : check.WrongSteps.All(step => step.Meaning > StepMeaning.Doubt)
-                    ? $"{things} The target file works, so this is most likely a bug in the system. Test the rest with `{next}`."
-                : $"{things} Correct {plan.System}, or the system.");
-            return isRight ? Validity.Valid : Validity.Invalid;
+            var things = $"{English.Count(wrong, "check")} failed.";
+            if (wrong > 0)
+            {
+                output.WriteLine(
+                    check.HasProposal ? $"Paste that into {plan.System}, and check it again."
+                    : isDescribedWell
+                        ? $"{things} The target file works, so this is most likely a bug in the system. Test the rest with `{next}`."
+                    : $"{things} Correct {plan.System}, or the system.");
+                return Validity.Invalid;
+            }
+
+            output.WriteLine(forecast?.WhyNoLockstep is null
+                ? $"The target file works. Test the system with `{next}`."
+                : $"The system runs only in real time, so `{next}` cannot test its rules.");
+            return isLockstepBroken ? Validity.Unknown : Validity.Valid;
         }
         finally
         {
@@ -195,5 +207,18 @@ public static class TargetCommand
             else if (directory.IsValueCreated)
                 output.WriteLine($"The node logs are in {Path.Combine(check.FailedRun ?? directory.Value.Path, "nodes")}.");
         }
+    }
+
+    /// <summary>Prints the forecast for a validation with the default budget.</summary>
+    private static async Task<Forecast> ForecastAsync(TestRun check, RunDirectory directory, TextWriter output, CancellationToken interrupt)
+    {
+        var subject = ValidationOptions.SubjectOf(check.Plan, ResolvedPlan.Resolve(check.Plan, PlanOrigin.CommandLine));
+        var plan = subject.CreateCampaign(check.Plan.System, Validation.DefaultMinutes);
+        var files = RunDirectory.At(Path.Combine(directory.Path, "forecast"));
+        var forecast = await ForecastRun.StartAsync(subject, plan, files, ValidationOptions.StartAsync, jobs: null, interrupt);
+        interrupt.ThrowIfCancellationRequested();
+        foreach (var line in forecast.Lines(plan))
+            output.WriteLine(VisibleText.Of(line));
+        return forecast;
     }
 }

@@ -66,6 +66,8 @@ internal sealed class ProgressLine(IAnsiConsole console, TimeSpan interval) : ID
     private long _last = TimeProvider.System.GetTimestamp();
     private string _state = "";
 
+    private string Erase => _isLive ? "\r\e[K" : "";
+
     public void Show(string line, string state = "")
     {
         if (_isLive)
@@ -79,7 +81,10 @@ internal sealed class ProgressLine(IAnsiConsole console, TimeSpan interval) : ID
         }
     }
 
-    public void Dispose() => console.Profile.Out.Writer.Write(_isLive ? "\r\e[K" : "");
+    /// <summary>Prints lines that stay, above the progress line.</summary>
+    public void Print(IEnumerable<string> lines) => console.Profile.Out.Writer.WriteLine(Erase + string.Join('\n', lines));
+
+    public void Dispose() => console.Profile.Out.Writer.Write(Erase);
 }
 
 /// <summary>The progress of a sweep in lockstep.</summary>

@@ -5,8 +5,7 @@ namespace RaftTorture.Cli.Progress;
 
 /// <summary>The progress line of a validation or a retest: the time, the findings, and each method that is running.</summary>
 /// <param name="progressOf">Returns the counts and the finding ids of a running case; null if it reports none.</param>
-internal sealed class ValidationProgress(
-    Func<CampaignCase, (string Counts, string BriefCounts, IEnumerable<string> Findings)?> progressOf)
+internal sealed class ValidationProgress(Func<CampaignCase, (string Counts, IEnumerable<string> Findings)?> progressOf)
 {
     /// <summary>A longer id would push the methods off the line. <c>retest</c> accepts a prefix.</summary>
     private const int MaxIdLength = 32;
@@ -24,10 +23,7 @@ internal sealed class ValidationProgress(
             : _ids is [] ? ""
             : $"found {Shorten(_ids[^1])}{(_ids.Length > 1 ? $" and {_ids.Length - 1} more" : "")}";
         var time = Clock(elapsed) + (soFar.IsRetest ? "" : $" of {Clock(TimeSpan.FromMinutes(soFar.Plan.BudgetMinutes))}");
-
-        // Two methods fit on a line only with their brief counts.
-        var isShared = cases.Count(each => each.Progress is not null) > 1;
-        var methods = cases.Select(each => each.Progress is var (all, brief, _) ? $"{each.Name}: {(isShared ? brief : all)}" : each.Name);
+        var methods = cases.Select(each => each.Progress is var (counts, _) ? $"{each.Name}: {counts}" : each.Name);
         return ($"{time}  {Join(methods)}", Join(cases.Select(each => each.Name)));
 
         string Join(IEnumerable<string> parts) => string.Join("; ", parts.DefaultIfEmpty("between tests").Prepend(found).Except([""]));

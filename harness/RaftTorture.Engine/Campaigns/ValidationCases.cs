@@ -33,7 +33,7 @@ public sealed class ValidationCases(
     /// <summary>The calibration, which all sweeps use. A resumed validation may be on another machine, so it measures again.</summary>
     private SystemProfile? _profile, _baselineProfile;
 
-    /// <summary>Completes when the first sweep has calibrated or ended. Other cases wait, because they would slow that down.</summary>
+    /// <summary>Completes when the forecast has ended, or else the first sweep has calibrated. Other cases wait for it.</summary>
     private Task? _calibration;
 
     /// <summary>The limit is for the cases beside the search. It shrinks while runs are late, but never to none.</summary>
@@ -48,10 +48,13 @@ public sealed class ValidationCases(
     /// <summary>Shrinks the findings of paced runs; null if that is not possible.</summary>
     public ICaseRunner? Shrinker { get; init; }
 
+    /// <summary>Receives the forecast, which is made before the first sweep; null to make none.</summary>
+    public Action<Forecast>? Forecasted { get; init; }
+
     /// <summary>The counts of a sweep that is running, and the ids of its settled findings; null for any other case.</summary>
-    public (string Counts, string BriefCounts, IEnumerable<string> Findings)? ProgressOf(CampaignCase each) =>
+    public (string Counts, IEnumerable<string> Findings)? ProgressOf(CampaignCase each) =>
         _running.TryGetValue(each.Number, out var files) && MethodRun.ReadReport(files) is { Progress: { } counts } report
-            ? (counts, report.BriefProgress ?? counts, report.SettledIds)
+            ? (counts, report.SettledIds)
             : null;
 
     public void Follow(SweepOrders orders) => Share(() => _orders = orders);
@@ -59,6 +62,9 @@ public sealed class ValidationCases(
     public async Task<(CaseResult? Result, Overload Overload)> PlayAsync(CampaignCase each, CancellationToken interrupt)
     {
         var build = each.IsOnBaseline ? subject.Baseline! : subject;
+        var isFirstSweep = each.IsSweep && _calibration is null && Forecasted is not null;
+        var forecasting = isFirstSweep ? ForecastAsync(interrupt) : null;
+        _calibration ??= forecasting;
         if (each.IsSweep && subject.WhyNoLockstep is { } why)
             return (MethodRun.ForBuild(each, MethodRun.LeftOut(each, why), IdOf(each)), Overload.None);
         each = await AfterCalibrationAsync(each);
@@ -67,7 +73,7 @@ public sealed class ValidationCases(
         var (result, report, path) = await RunAsync(each, build, interrupt);
         if (report?.Habits is { } learned)
             Share(() => (_profile, _baselineProfile) = each.IsOnBaseline ? (_profile, learned) : (learned, _baselineProfile));
-        result = MethodRun.ForBuild(each, result, IdOf(each));
+        result = MethodRun.ForBuild(each, result, IdOf(each)) with { Forecast = forecasting is null ? null : await forecasting };
         if (subject.Build?.HasChanged() is true || subject.Baseline?.Build?.HasChanged() is true)
             result = result with { Tests = [.. result.Tests.Select(test => test with { Build = TestedBuild.Changed })] };
 
@@ -123,6 +129,16 @@ public sealed class ValidationCases(
 
         result = result with { Seconds = watch.Elapsed.TotalSeconds, IsInterrupted = interrupt.IsCancellationRequested };
         return (directory.WithOwnPaths(result, files.Path), report, files.Path);
+    }
+
+    private async Task<Forecast> ForecastAsync(CancellationToken interrupt)
+    {
+        var files = RunDirectory.CreateNext(directory.In("runs"), "forecast");
+        var forecast = await ForecastRun.StartAsync(subject, directory.Identity.Plan, files, startAsync, maxJobs, interrupt);
+        Share(() => _profile = MethodRun.ReadReport(files)?.Habits);
+        if (!interrupt.IsCancellationRequested)
+            Forecasted!(forecast);
+        return forecast;
     }
 
     private string? IdOf(CampaignCase each) =>

@@ -46,6 +46,10 @@ internal sealed record ClusterAdmission(MachineCapacity Machine, ClusterCost Cos
         _ => jobs ?? Alone,
     };
 
+    /// <summary>How many times faster a validation's rules run than on one cluster. They share the cores with the search.</summary>
+    /// <param name="jobs">The user's limit; null for none.</param>
+    public double SpeedupOfRules(int? jobs) => Math.Clamp(Machine.Cores * 2 / 3.0, 1, jobs ?? RulesBesideSearch);
+
     /// <summary>Says that the machine limits what can be tested; null if it does not.</summary>
     /// <param name="wasOverloaded">Whether a cluster started only when fewer others were running.</param>
     public string? Warning(bool wasOverloaded) =>

@@ -237,8 +237,10 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
         if (step.Remedy is { } remedy && _remedies.Add(remedy))
             print($"       -> {VisibleText.Of(remedy)}");
         _steps.Add(step);
-        if (!step.IsRight && OccurrenceOf(step) is { } seen)
-            _occurrences.Add(seen);
+        if (step.IsRight || OccurrenceOf(step) is not { } seen)
+            return;
+        var hasTargetFile = SystemCatalog.AudienceOf(template.System).Source != SystemSource.BuiltIn;
+        _occurrences.Add(hasTargetFile ? seen : seen with { SecondReading = null });
     }
 
     /// <returns>Null if the step is not a failure of the system, or has already added its occurrences.</returns>

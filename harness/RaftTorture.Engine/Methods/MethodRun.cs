@@ -12,6 +12,7 @@ using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems;
@@ -64,6 +65,7 @@ public sealed class MethodRun
             Write(Case.Method switch
             {
                 _ when _request.IsSurvey => new(await BuildSurvey.StartNodesAsync(template, _files, interrupt)),
+                _ when _request.IsForecast => await ForecastRun.RunAsync(template, _request.Jobs, interrupt),
                 Method.Check => new(await CheckAsync(template, interrupt)),
                 Method.Rules or Method.Fuzz => await SweepAsync(template, interrupt),
                 _ => await RunOnceAsync(template, interrupt),
@@ -201,8 +203,7 @@ public sealed class MethodRun
             string[] settled = [.. sweep.SettledIds];
             Write(new(soFar with { Seconds = watch.Elapsed.TotalSeconds })
             {
-                Progress = counts.Full,
-                BriefProgress = counts.Brief,
+                Progress = counts.Brief ?? counts.Full,
                 SettledIds = settled,
                 Habits = sweep.Profile.IsMeasured ? sweep.Profile.ForNextSweep() : null,
             });
@@ -228,8 +229,10 @@ public sealed class MethodRun
         var occurrences = record.Verdict.Validity == Validity.Invalid ? Occurrences.FromRun(record, where, ".") : [];
 
         var result = ResultOf(Case, record, [.. occurrences], isCutShort: interrupt.IsCancellationRequested);
-        return Case.Method == Method.Operations ? new(OperationResults.From(Case, record, result))
-            : new(result) { Overload = record.ToOverload() };
+        if (Case.Method == Method.Operations)
+            return new(OperationResults.From(Case, record, result));
+        var situations = Coverage.ForValidation(record, template.Plan, SystemCatalog.AudienceOf(template.System));
+        return new(result with { Coverage = result.Coverage is null ? null : [.. situations] }) { Overload = record.ToOverload() };
     }
 
     private async Task<CaseResult> CheckAsync(TestRun template, CancellationToken interrupt)
@@ -289,6 +292,9 @@ internal sealed record MethodRequest(CampaignCase Case, int? Jobs)
     /// <summary>Whether it only starts the nodes, for a <see cref="BuildSurvey"/>.</summary>
     public bool IsSurvey { get; init; }
 
+    /// <summary>Whether it only makes the <see cref="Forecast"/>.</summary>
+    public bool IsForecast { get; init; }
+
     /// <summary>The id of the build that it tests.</summary>
     public string? Build { get; init; }
 
@@ -309,9 +315,6 @@ internal sealed record MethodReport(CaseResult Result)
 
     /// <summary>The counts of a sweep that is still running; null at its end.</summary>
     public string? Progress { get; init; }
-
-    /// <summary>A shorter form of <see cref="Progress"/>; null if it has none.</summary>
-    public string? BriefProgress { get; init; }
 
     /// <inheritdoc cref="Sweep.SettledIds"/>
     public IReadOnlyList<string> SettledIds { get; init; } = [];

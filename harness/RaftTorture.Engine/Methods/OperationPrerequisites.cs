@@ -19,14 +19,16 @@ internal static class OperationPrerequisites
             return "a Compose file cannot mix versions";
         if (test == OperationTest.NewAddress && system is { NeedsImages: true })
             return "the nodes run in containers, whose addresses are fixed";
+        var audience = SystemCatalog.AudienceOf(system);
         if (test.ChangesVersion && system?.Other is null && !plan.HasOtherVersion)
         {
             return system is null ? "only one version is given: use `run --operation` with --other-node-binary"
+                : audience.Source == SystemSource.Code ? "a unit test has only one version"
                 : $"only one version is given: give two, as in {Path.GetFileName(system.Name)}@OLD,NEW";
         }
 
         if (test == OperationTest.NewAddress && !usesNames)
-            return "members are known by IP address: if they can use host names, replace {ip} with {node} under 'peer' in a target file";
+            return audience.WithEdit("members are known by IP address", "To use host names, replace {ip} with {node} under 'peer'");
         if (test == OperationTest.NewAddress && plan.World != WorldCatalog.Netns)
             return $"addresses are fixed in the {plan.World} world: use --world {WorldCatalog.Netns}";
         if (test == OperationTest.SingleNode && system?.ComposeNodes is { Length: > 1 })

@@ -69,6 +69,7 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
         {
             Loads = Loads().ToList() is [_, ..] loads ? loads : null,
             Expected = system?.Expected,
+            Audience = SystemCatalog.AudienceOf(system),
             WhyNoPowerCuts = system?.Ask(_run, made => made.IsDurable) is false || Environment.IsPrivilegedProcess ? null : NeedOfRoot,
             UntestedOptions = UntestedOptions().ToList() is [_, ..] options ? options : null,
             SkippedOperations = OperationTest.Names.Select(each => (Name: each, Why: WhySkipped(each))).Where(each => each.Why is not null)
@@ -138,7 +139,7 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
 
     private string? WhySkipped(string operation) => OperationPrerequisites.WhyMissing(OperationOf(operation), system)
         ?? (operation == OperationTest.Downgrade.Name && system?.Checks(_run).Operations.Downgrade is not true
-            ? "it is opt-in: add 'operations: {downgrade: true}' to the target file"
+            ? SystemCatalog.AudienceOf(system).WithEdit("downgrades are not known to be supported", "Add 'operations: {downgrade: true}'")
             : null);
 
     private Plan OperationOf(string operation)

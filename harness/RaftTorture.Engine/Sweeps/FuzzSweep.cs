@@ -6,8 +6,6 @@ using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Findings;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
-using RaftTorture.Worlds.Netns;
 
 namespace RaftTorture.Engine.Sweeps;
 
@@ -18,7 +16,7 @@ internal sealed class FuzzSweep : Sweep
 
     public FuzzSweep(TestRun template) : base(template) => _search = new(() =>
     {
-        var isCompose = (Template.System ?? SystemCatalog.Find(Plan))?.ComposeNodes is not null;
+        var isCompose = System?.ComposeNodes is not null;
         var episodes = new EpisodeSearch(
             Activity.Select(Replays is null ? Plan.Activities ?? [] : []), Plan.Seed, Case?.Tried, Case?.Memory, KnownBugTest.All)
         {
@@ -54,37 +52,6 @@ internal sealed class FuzzSweep : Sweep
 
     private protected override IEnumerable<Occurrence> Failures => Triage.Findings.Select(OccurrenceOf);
 
-    private protected override IEnumerable<Prerequisite> Lacks
-    {
-        get
-        {
-            if (Episodes.Abilities is not { } has)
-                return [];
-            var system = Template.System ?? SystemCatalog.Find(Plan);
-            var (isDescribed, restarts) = (system?.Title is not null, has.WhyNoRestart is null);
-            (Prerequisite Prerequisite, bool IsMissing)[] all =
-            [
-                (Prerequisite.Leader, !has.ReportsLeader),
-                (Prerequisite.Root, restarts && NetnsReexec.IsWithoutRoot),
-                (Prerequisite.Data,
-                    restarts && !NetnsReexec.IsWithoutRoot && has.WhyNoPowerCut is not null && system is { NeedsImages: true }),
-                (Prerequisite.WorkingDigest, isDescribed && Profile.DigestProblem is not null),
-                (Prerequisite.Digest, isDescribed && !system!.Ask(Plan, made => made.HasDigests)),
-                (Prerequisite.Term, has.ReportsLeader && has.ChecksOneLeader
-                    && Profile is { IsMeasured: true, HasTerms: false, TermProblem: null }),
-                (Prerequisite.Applied, isDescribed && Profile.LacksApplied),
-                (Prerequisite.Members, !has.CanChangeMembers && system?.ComposeNodes is null),
-                (Prerequisite.Threshold, Profile.SnapshotEntries == 0),
-                (Prerequisite.Snapshot, !has.CanSnapshot),
-                (Prerequisite.Transfer, !has.CanTransfer),
-                (Prerequisite.Cas, !has.HasCas),
-                (Prerequisite.Delete, isDescribed && !has.CanDelete),
-                (Prerequisite.Duplicates, isDescribed && !has.DetectsDuplicates),
-            ];
-            return all.Where(each => each.IsMissing).Select(each => each.Prerequisite);
-        }
-    }
-
     private EpisodeSearch Episodes => Search.Episodes;
 
     private Triage Triage => Search.Triage;
@@ -98,11 +65,12 @@ internal sealed class FuzzSweep : Sweep
             IsSkipped = row.IsSkipped,
             LackedTime = IsCutShort && !tally.SetupFailures.HasRepeated
                 && (hasClassesLeft || tally.MayBeCounted || (row.State == FuzzState.NotTested && tally.WhyNot is null)),
-            FailedSetup = row.State == FuzzState.NotTested && tally.SetupFailures.Last is { } why ? Profile.DescribeFailedSetup(why) : null,
+            FailedSetup = row.State == FuzzState.NotTested && tally.SetupFailures.Last is { } why
+                ? Profile.DescribeFailedSetup(why, Audience)
+                : null,
             Obstacle = row.IsSkipped && tally.Activity.NeedsTerms ? Profile.TermProblem
                 : row.State == FuzzState.NotTested ? tally.Blocker
                 : null,
-            Accidents = row.Accidents,
             Pairs = tally.Faults.Length,
             Coverage = CoverageOf([tally]),
             Classes = tally.ClassStates,
@@ -192,7 +160,7 @@ internal sealed class FuzzSweep : Sweep
             : tally.Failures > 0 ? (FuzzState.Failed, $"{counts}; {tally.Failures} failed")
             : ledger.InconclusiveOf(tally.Activity.Id).FirstOrDefault()?.Outcome is TrialOutcome.Inconclusive open
                 ? (FuzzState.NotTested, $"inconclusive in {open.Why}")
-            : tally.IsUntestable ? (FuzzState.Untestable, $"{tally.WhyNot}")
+            : tally.IsUntestable ? (FuzzState.Untestable, WhyUntestable(Method.Fuzz, tally.Activity.Id, $"{tally.WhyNot}"))
             : ledger.IsDecided(tally.Activity.Id) ? (FuzzState.Passed, counts)
             : (FuzzState.NotTested, tally.WhyNot is { } whyNot ? RuleOutcome.WithBlocker(whyNot, tally.Blocker) : WhyNotRun);
         var hits = tally.Tried.ToLookup(each => each.Kind.Name);
@@ -218,8 +186,8 @@ internal sealed class FuzzSweep : Sweep
         if (Episodes.WhyNoBystander is { } size)
             yield return $"faults that hit a bystander, because {size}";
         if (!abilities.HasCas)
-            yield return "most cases of skipped or twice-applied entries, because the target file has no 'cas'";
+            yield return $"most cases of skipped or twice-applied entries, because {Prerequisite.Cas.Reason}";
         if (!abilities.CanDelete)
-            yield return "deleted keys that reappear, because the target file has no 'delete'";
+            yield return $"deleted keys that reappear, because {Prerequisite.Delete.Reason}";
     }
 }

@@ -3,7 +3,6 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Rules;
-using RaftTorture.Systems;
 
 namespace RaftTorture.Engine.Sweeps;
 
@@ -18,7 +17,7 @@ internal sealed class RuleSweep : Sweep
             .OrderBy(rule => Case?.Tried.ToList().IndexOf(rule.Name));
         var search = new RuleSearch(Plan, [.. rules], Replays, Case is { IsComparison: true });
         search.NotePassedEarlier(Case?.Passed ?? []);
-        var services = (template.System is { } system ? system.ComposeNodes : SystemCatalog.ComposeNodesOf(Plan))?.Length;
+        var services = System?.ComposeNodes?.Length;
         var but = services is null ? "" : $", but the Compose file has {services}";
         foreach (var tally in search.Tallies.Where(tally => tally.Rule.NodeCount > Plan.Nodes.Length || tally.Rule.NodeCount < services))
             tally.Settle(new RuleOutcome(RuleState.Untestable, $"needs {tally.Rule.NodeCount} nodes{but}"));
@@ -46,7 +45,7 @@ internal sealed class RuleSweep : Sweep
             IsSkipped = row.IsSkipped,
             LackedTime = IsCutShort && row.Outcome.State == RuleState.NotTested && Search.LacksTime(tally),
             FailedSetup = row.Outcome.State == RuleState.NotTested && tally.FailedSetup is { } why
-                ? Profile.DescribeFailedSetup(why)
+                ? Profile.DescribeFailedSetup(why, Audience)
                 : null,
             Obstacle =
                 row.IsSkipped && tally.Rule.WhyUntestable(Profile) == Profile.NeedOfTerms ? Profile.TermProblem : row.Outcome.Blocker,
@@ -77,6 +76,8 @@ internal sealed class RuleSweep : Sweep
         !(Search.OutcomeOf(tally)?.State > RuleState.Held)
         && ledger.InconclusiveOf(tally.Rule.Name).FirstOrDefault()?.Outcome is TrialOutcome.Inconclusive open
             ? new(RuleState.NotTested, $"inconclusive: {open.Why}")
+        : Search.OutcomeOf(tally) is { State: RuleState.Untestable } lack
+            ? lack with { Why = WhyUntestable(Method.Rules, tally.Rule.Name, lack.Why) }
         : Search.OutcomeOf(tally) is { } outcome ? outcome with { Why = RuleOutcome.WithBlocker(outcome.Why, outcome.Blocker) }
         : new(RuleState.NotTested, WhyNotRun);
 

@@ -3,6 +3,7 @@ using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Jobs;
+using RaftTorture.Engine.Methods;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
@@ -10,6 +11,7 @@ using RaftTorture.Running;
 using RaftTorture.Running.Files;
 using RaftTorture.Running.Lockstep;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Systems;
 using RaftTorture.Worlds.Lockstep;
 
 namespace RaftTorture.Engine.Sweeps;
@@ -41,6 +43,7 @@ public abstract class Sweep
     private SystemProfile _baselineProfile = new();
 
     private TestRunResult? _first;
+    private LockstepAbilities? _abilities;
     private string? _whyUnmeasured, _state, _storeProblem;
     private int _trials, _running, _failedMeasurements;
     private volatile SweepOrders? _orders;
@@ -132,7 +135,12 @@ public abstract class Sweep
     private protected bool IsCutShort { get; private set; } = true;
 
     /// <summary>The missing prerequisites that this sweep has detected. Each would let more be tested.</summary>
-    private protected virtual IEnumerable<Prerequisite> Lacks => [];
+    private IEnumerable<Prerequisite> Lacks => _abilities is null ? [] : MissingPrerequisites.Find(_abilities, Profile, Plan, System);
+
+    private protected Audience Audience => field ??= SystemCatalog.AudienceOf(System);
+
+    /// <summary>Null for the reference system.</summary>
+    private protected SystemFactory? System => field ??= Template.System ?? SystemCatalog.Find(Plan);
 
     /// <summary>Whether it searches for new failures, and does not test rules or replay known findings.</summary>
     private protected virtual bool IsSearch => false;
@@ -225,6 +233,11 @@ public abstract class Sweep
     /// <summary>Returns the record of one of the <see cref="TrialSearch.KeptTrials"/>.</summary>
     private protected RunRecord Kept(string trial) => _kept[trial].Record;
 
+    /// <summary>Explains which prerequisite a rule or an activity lacks, with the advice that fits this user.</summary>
+    /// <param name="observed">What its test has said.</param>
+    private protected string WhyUntestable(Method method, string name, string observed) =>
+        Lacks.FirstOrDefault(each => each.IsNeededBy(method, name))?.Explain(Audience).ToString() ?? observed;
+
     /// <summary>Returns the result of each rule or activity.</summary>
     private protected abstract IEnumerable<SubjectStatus> Items(Ledger ledger);
 
@@ -245,7 +258,7 @@ public abstract class Sweep
         KeyValuePair<string, string>[] facts =
         [
             .. skipped.Any() ? [new(RuleOutcome.NotChecked, string.Join("; ", skipped))] : Array.Empty<KeyValuePair<string, string>>(),
-            .. ledger.Warnings.Select(warning => KeyValuePair.Create(RuleOutcome.Warning, warning.Describe())),
+            .. ledger.Warnings.Select(warning => KeyValuePair.Create(RuleOutcome.Warning, warning.Describe(Audience))),
         ];
         var validity = ledger.Decide(requiresPrerequisites: AreNamed);
         if (validity == Validity.Unknown && ledger.AbandonedChecks.FirstOrDefault() is { } abandoned)
@@ -364,6 +377,7 @@ public abstract class Sweep
         lock (_gate)
         {
             _storeProblem ??= result.StoreProblem;
+            _abilities ??= trial.IsOnBaseline ? null : stepped?.Conductor.Abilities;
             if (result.Record.Phases.Any(phase => phase.Phase == Phase.SetUp) && !trial.IsOnBaseline)
             {
                 _first = _first is not null && Facts(_first).Any() ? _first : result;
@@ -426,8 +440,6 @@ public abstract class Sweep
                 .Append(new(TestRun.WarningsName, string.Join('\n', warnings.Select(entry => entry.Value).Append(warning))));
         }
 
-        if (string.Join(',', Lacks.Select(prerequisite => prerequisite.Id)) is { Length: > 0 } lacks)
-            environment = environment.Append(new(Prerequisite.EnvironmentName, lacks));
         KeyValuePair<string, string>[] digest = Profile.DigestProblem is { } why ? [new("digest", $"ignored, because {why}")] : [];
         var record = new RunRecord(
             Plan, [], [], [], [new(Phase.SetUp, 0), new(Phase.Done, (long)_watch.Elapsed.TotalNanoseconds)],
@@ -443,5 +455,5 @@ public abstract class Sweep
 }
 
 /// <summary>The counts of a running sweep, in words.</summary>
-/// <param name="Brief">Only the tests and the failures, for a line that several sweeps share; null if there are no other counts.</param>
+/// <param name="Brief">Only the tests and the failures, for the progress of a validation; null if there are no other counts.</param>
 internal sealed record SweepCounts(string Full, string? Brief = null);

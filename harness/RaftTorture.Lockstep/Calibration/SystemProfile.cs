@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
 
@@ -218,11 +219,14 @@ internal sealed record SystemProfile
     }.OfType<string>());
 
     /// <summary>Says that a setup has failed, with a guess at the setting that would let it work.</summary>
-    public string DescribeFailedSetup(string why) => $"its setup failed: {why}. " + (
-        ReconnectNs > ElectionNs ? "A shorter delay before nodes reconnect may help"
-        : NeedsKeepalives ? "A timeout for idle links that is longer than the election timeout may help"
-        : StepsDownAtOnce || StepDownNs < ElectionNs ? "A leader that waits longer before it steps down may help"
-        : "If the system's design prevents it, list it under 'expected.gaps'");
+    public string DescribeFailedSetup(string why, Audience audience)
+    {
+        var guess = ReconnectNs > ElectionNs ? "A shorter delay before nodes reconnect may help"
+            : NeedsKeepalives ? "A timeout for idle links that is longer than the election timeout may help"
+            : StepsDownAtOnce || StepDownNs < ElectionNs ? "A leader that waits longer before it steps down may help"
+            : audience.Edit("If the system's design prevents it, list it under 'expected.gaps'");
+        return guess is null ? $"its setup failed: {why}" : $"its setup failed: {why}. {guess}";
+    }
 
     public int Ticks(double elections) => (int)Math.Ceiling(elections * ElectionNs / TickNs);
 

@@ -18,7 +18,7 @@ internal sealed class FuzzSearch(
     : TrialSearch
 {
     /// <summary>Makes some episodes include an automatic snapshot, in systems that take the threshold from the plan.</summary>
-    private const int SnapshotThreshold = 100;
+    public const int SnapshotThreshold = 100;
 
     /// <summary>How often an inconclusive episode is repeated. A repeat in which its fault is not triggered decides nothing.</summary>
     private const int MaxRepeats = 4;

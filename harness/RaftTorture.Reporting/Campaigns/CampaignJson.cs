@@ -30,7 +30,7 @@ public static class CampaignJson
                 new SystemEntry(e.World, e.System, e.IsControl, e.Asked, e.Played, e.Valid, e.Invalid, e.Unknown, e.HarnessFailures))],
             [.. outcome.Findings.Select(finding => EntryOf(finding, validation is not null, news?.CommandOf(finding)))],
             validation is null ? null : [.. ValidationText.Tested(validation.Coverage).Select(e => $"{e.Method.Word()}: {e.Text}")],
-            validation?.Gaps.Select(gap => new GapEntry(gap.Title, gap.Gain, gap.Names)).ToArray(),
+            validation?.Gaps.Select(gap => new GapEntry(gap.Title, gap.Gain, gap.Names, gap.Why.Reason)).ToArray(),
             retests is [] ? null : retests,
             validation is { IsRetest: false } ? TotalsOf(validation) : null,
             outcome.Plan.Commit,
@@ -83,7 +83,7 @@ public static class CampaignJson
 
     private sealed record RetestEntry(string Id, RetestStatus Status, string Evidence);
 
-    private sealed record GapEntry(string Title, string Gain, IReadOnlyList<string> Names);
+    private sealed record GapEntry(string Title, string Gain, IReadOnlyList<string> Names, string Reason);
 
     private sealed record SystemEntry(string World, string System, bool IsControl, int Asked, int Played, int Valid, int Invalid, int Unknown, int HarnessFailures);
 

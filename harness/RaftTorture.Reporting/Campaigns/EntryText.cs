@@ -3,6 +3,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Findings;
 using RaftTorture.Reporting.Markup;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Campaigns;
 
@@ -65,7 +66,7 @@ internal static class EntryText
         {
             var retest = news.RetestCommand(first);
             if (!first.IsBlamed)
-                return ("To compare the undecided failure with the baseline, run:", news.CompareCommand(first));
+                return ("To compare this finding with the baseline, run:", news.CompareCommand(first));
 
             // The time was up before the first replay or during shrinking. A retest has enough time to finish them.
             if (!outcome.IsRetest && retest is not null && first.Case.Method == Method.Fuzz
@@ -78,9 +79,9 @@ internal static class EntryText
 
         if (outcome.Validity != Validity.Valid)
             return null;
-        return outcome.IsRetest ? ("A fixed bug may have hidden others. Look for them with:", news.Command("validate", needsRoot: false))
-            : outcome.Gaps.FirstOrDefault(gap => gap is { IsMajor: true, IsOfOperations: false, IsOfOptions: false }) is { } gap
-                ? (gap.Sentence!, null)
-            : null;
+        if (outcome.Gaps.FirstOrDefault(gap => gap.Why is { Kind: < GapKind.Optional, Advice: not null }) is { } next)
+            return ($"{next.Title}. That would test {next.Gain}.", null);
+        return !outcome.IsRetest || outcome.Plan.Audience.Source == SystemSource.Code ? null
+            : ("A fixed bug may have hidden others. Look for them with:", news.Command("validate", needsRoot: false));
     }
 }

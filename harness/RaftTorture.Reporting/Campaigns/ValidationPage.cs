@@ -156,33 +156,15 @@ internal static class ValidationPage
             let name = each.Case.Operation ?? $"seed {each.Case.Seed}"
             let file = each.Result!.IsHarnessFailure ? "raft-torture.log" : CampaignPage.FileName
             select Link(each.Result!.Directory!, $"{VerdictWords.Symbol(each.Result.Validity)} {name}", file);
-        var table = method == Method.Run ? TestedSituations.Sum(outcome.Coverage.Situations).Render(namesOtherRules: false)
+        var table = method == Method.Run ? TestedSituations.Sum(outcome.Situations).Render(namesOtherRules: false)
             : picture.Table(method);
         return Fold(Html.Of($"<b class=\"method\">{method.Word()}</b> {text}"), Html.Of($"{table}<p class=\"moment-links\">{reports}</p>"));
     }
 
     private static Html[] Gaps(ValidationSummary outcome)
     {
-        var rest = outcome.Gaps.Where(gap => !gap.IsMajor).ToList();
-        var rows = rest.Select(gap => Html.Of($"<tr><td>{(gap.Names.Count == 0 ? gap.Gain : Names(gap))}</td><td>{gap.Title}</td></tr>\n"));
-        var more = Html.Of($"{rest.Sum(gap => Math.Max(1, gap.Names.Count))} more, for other reasons");
-        var table = Html.Of(
-            $"""
-            <table class="situations"><tbody>{rows}</tbody></table>
-            <p class="hint">The flags in this table belong to <code>raft-torture run</code>.</p>
-            """);
-        return
-        [
-            .. outcome.Gaps.Where(gap => gap.IsMajor).Select(Major),
-            .. rest.Count == 0 ? Array.Empty<Html>() : [Fold(more, table)],
-        ];
+        return [.. outcome.Gaps.Select(gap => gap.Names.Count == 0 ? Line(gap.Sentence) : Fold(Html.Of($"{gap.Sentence}"), Names(gap)))];
 
-        static Html Major(CoverageGap gap)
-        {
-            var line = Html.Of($"{gap.Sentence}");
-            return gap.Names.Count == 0 ? Html.Of($"<p class=\"line\">{line}</p>\n") : Fold(line, Html.Of($"<p>{Names(gap)}</p>"));
-        }
-
-        static string Names(CoverageGap gap) => string.Join(", ", gap.Names);
+        static Html Names(CoverageGap gap) => Line(string.Join(", ", gap.Names));
     }
 }

@@ -15,6 +15,8 @@ public static class ValidationTerminal
     /// <summary>The number of entries that show their whole timeline. The others show only its last sentence.</summary>
     private const int MaxTimelines = 3;
 
+    private const int MaxGaps = 4, PlainTextWidth = 140;
+
     /// <param name="directory">The campaign's directory, as the user can type it.</param>
     public static void Write(IAnsiConsole console, ValidationNews news, string directory)
     {
@@ -49,7 +51,7 @@ public static class ValidationTerminal
         }
 
         WriteSection(console, "Tested", ValidationText.Tested(outcome.Coverage).Select(each => (each.Method.Word(), each.Text)));
-        WriteSection(console, "Not tested", Untested(outcome, next?.Sentence).Select(line => ("-", line)));
+        WriteSection(console, "Not tested", Untested(outcome).Select(line => ("-", line)));
         console.WriteLine();
         WriteFact(console, "system", news.Tested);
         WriteFact(console, "report", Path.Combine(directory, CampaignPage.FileName));
@@ -58,11 +60,22 @@ public static class ValidationTerminal
         if (entries.Count > 0 && next?.Command is { } command)
             WriteFact(console, "next", command);
         var interruption = outcome.Trouble is { } trouble ? $"; {trouble}"
-            : outcome.IsRetest ? "; interrupted"
+            : !ValidationText.CanResume(outcome) ? "; interrupted"
             : "; interrupted (run the same command to resume)";
         console.Write(new Paragraph()
             .Append($"\n{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}", StyleOf(validity))
             .Append($"  {outcome.Summary}{(outcome.IsComplete ? "" : interruption)}\n"));
+    }
+
+    /// <summary>The same as plain text, for the message of a unit test.</summary>
+    public static string Render(ValidationNews news, string directory)
+    {
+        using var text = new StringWriter();
+        var console = AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(text), ColorSystem = ColorSystemSupport.NoColors });
+        (console.Profile.Width, console.Profile.Capabilities.Ansi) = (PlainTextWidth, false);
+        Write(console, news, directory);
+        var lines = text.ToString().Trim().Split('\n').Select(line => line.TrimEnd());
+        return news.Outcome.Plan.Audience.Reword(string.Join('\n', lines));
     }
 
     private static void WriteRetests(IAnsiConsole console, IEnumerable<RetestResult> results)
@@ -107,15 +120,13 @@ public static class ValidationTerminal
             WriteFact(console, "bisect", command);
     }
 
-    /// <summary>The advice on the budget, the untested operations and options, and the first other gap. The page has the rest.</summary>
-    private static List<string> Untested(ValidationSummary outcome, string? nextStep)
+    /// <summary>The first gaps, and all that the budget or an option would close. The page has the rest.</summary>
+    private static List<string> Untested(ValidationSummary outcome)
     {
-        var shown = outcome.Gaps.Where(gap => gap.IsMajor)
-            .DistinctBy(gap => (gap.NeedsTime, gap.IsOfOptions, gap.IsOfOperations ? gap : null))
-            .Select(gap => gap.Sentence!).Where(sentence => sentence != nextStep).ToList();
+        var shown = outcome.Gaps.Where((gap, n) => n < MaxGaps || gap.Why is { Kind: >= GapKind.Time, Advice: not null })
+            .Select(gap => gap.Sentence).ToList();
         var rest = outcome.Gaps.Count - shown.Count;
-        return rest == 0 ? shown
-            : [.. shown, $"The report lists {English.Count(rest, shown is [] ? "gap" : "more gap")} in coverage."];
+        return rest == 0 ? shown : [.. shown, $"The report has {English.Count(rest, "more reason")}."];
     }
 
     private static void WriteHeading(IAnsiConsole console, string heading) =>

@@ -4,9 +4,11 @@ using System.Text.Json;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
+using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
+using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Campaigns.English;
 
 namespace RaftTorture.Reporting.Campaigns;
@@ -22,6 +24,8 @@ public static class ValidationText
 
     internal const string UnknownHeading = "Why the verdict is unknown";
 
+    internal const string KnownBugsHeading = "Tests that have found a bug in another Raft";
+
     /// <summary>Quotes strings as JSON, which is also valid YAML.</summary>
     private static readonly JsonSerializerOptions QuotedYaml = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
@@ -32,24 +36,22 @@ public static class ValidationText
             yield return (Method.Rules, $"{Passed(coverage.Rules)} Raft rules passed{Failed(coverage.Rules)}{Untested(coverage.Rules)}");
         if (coverage.Activities.Count > 0)
         {
-            var combined = Count(coverage.Activities.Sum(item => item.Combined), "random sequence");
             var reached = coverage.Activities.Count(item => item.Validity != Validity.Unknown);
-            var share = coverage.FaultsTried is not { } tried ? "no fault tried"
-                : $"{(coverage.Classes.All > 0 ? $"{coverage.Classes}; " : "")}{Count(tried, "distinct fault")} and {combined} tried";
-            var activities = $"{reached} of {coverage.Activities.Count} activities reached{Failed(coverage.Activities)}";
-            yield return (Method.Fuzz, $"{share}; {activities}{(coverage.KnownBugs is { All: > 0 } known ? $"; {known}" : "")}");
+            var (faults, classes) = (coverage.Activities.Sum(item => item.Tried.Count), coverage.Classes);
+            var share = classes.All == 0 ? "" : $", which cover {classes.Covered:N0} of {classes.All:N0} combinations of fault and step";
+            yield return (Method.Fuzz, $"{Count(coverage.PassedTests(Method.Fuzz), "test")} passed; "
+                + $"{reached} of {coverage.Activities.Count} activities tested{Failed(coverage.Activities)}; "
+                + $"{Count(faults, "distinct fault")}{share}{Also(classes.Earlier, "more in earlier validations")}"
+                + (coverage.KnownBugs is { All: > 0 } known ? $"; {known}" : ""));
         }
 
         if (coverage.ResultsOf(Method.Run) is [_, ..] runs)
         {
-            var situations = coverage.Situations.GroupBy(each => each.Name).ToList();
+            var verdicts = runs.CountBy(run => run.Validity).Select(each => $"{each.Value} {VerdictWords.Word(each.Key)}");
             var sizes = runs.Select(run => run.Nodes).OfType<int>().Distinct().Order().ToList();
             var nodes = sizes is [] ? "" : sizes is [var size] ? $" with {size} nodes" : $" with {sizes[0]} to {sizes[^1]} nodes";
-            yield return (Method.Run, $"{Count(runs.Count, "run")}{nodes} "
-                + $"set up {situations.Count(same => same.Any(each => each.WhyNot is null))} of {situations.Count} situations; "
-                + $"{Count(runs.Sum(run => run.Operations), "operation")} checked"
-                + (runs.Count(run => run.Validity == Validity.Invalid) is > 0 and var failed ? $"; {Count(failed, "run")} failed" : "")
-                + (runs.Count(run => run.Validity == Validity.Unknown) is > 0 and var open ? $"; {open} inconclusive" : ""));
+            yield return (Method.Run, $"{Count(runs.Count, "real-time test")}{nodes}: {string.Join(", ", verdicts)}; "
+                + $"{Count(runs.Sum(run => run.Faults ?? 0), "fault")} and {Count(runs.Sum(run => run.Operations), "client operation")}");
         }
 
         if (coverage.Results[Method.Operations].Any())
@@ -75,6 +77,15 @@ public static class ValidationText
         static string Also(int count, string what) => count > 0 ? $", {count} {what}" : "";
     }
 
+    /// <summary>A line for each test of a known bug that applies to the system.</summary>
+    internal static IEnumerable<string> KnownBugs(ValidationSummary outcome) =>
+        from activity in outcome.Coverage.Activities
+        from test in activity.KnownBugs ?? new Dictionary<string, KnownBugResult>()
+        where test.Value != KnownBugResult.NotApplicable
+        let why = outcome.Untested.Why(Method.Fuzz, activity.Name) ?? outcome.Untested.Late
+        let result = test.Value == KnownBugResult.Unfinished ? $"not tested: {why.Reason}" : $"{test.Value}".ToLowerInvariant()
+        select $"{test.Key} ({result})";
+
     /// <summary><c>summary.md</c>. Only the verdict and what has changed are not folded.</summary>
     public static string Markdown(ValidationNews news)
     {
@@ -92,7 +103,8 @@ public static class ValidationText
             Fold(heading, List(lines));
         Fold(ExpectHeading, ToExpect(outcome) is { } yaml ? $"\n{MarkdownText.Fenced("yaml", string.Join('\n', yaml))}" : "");
         Fold("Tested", List(Tested(outcome.Coverage).Select(each => $"{each.Method.Word()}: {each.Text}")));
-        Fold(GapsHeading, List(GapLines(outcome)));
+        Fold(KnownBugsHeading, List(KnownBugs(outcome)));
+        Fold(GapsHeading, List(outcome.Gaps.Select(gap => gap.Sentence)));
         return text.ToString();
 
         void Fold(string heading, string content) => text.Append(content == "" ? ""
@@ -144,11 +156,13 @@ public static class ValidationText
             .. from method in Enum.GetValues<Method>()
                from item in coverage.SubjectsOf(method)
                where item.Validity != Validity.Invalid
-               select Create($"{name}.{method.Word()}", item.Name, item.Validity, item.Why),
+               select Create($"{name}.{method.Word()}", item.Name, item.Validity, WhyOf(method, item)),
             .. from each in outcome.Cases
                where each is { Case: { Method: Method.Run, Known: null }, Result.Validity: not Validity.Invalid }
                select Create($"{name}.run", $"seed {each.Case.Seed}", each.Result!.Validity, each.Result.Sentence),
         ];
+
+        string WhyOf(Method method, SubjectStatus item) => outcome.WhyNotTested(method, item.Name) ?? item.Why;
 
         static Trial Create(string group, string test, Validity validity, string message) =>
             new(group, test, validity, "undecided", message) { IsSkipped = validity == Validity.Unknown, File = CampaignFiles.Results };
@@ -173,7 +187,10 @@ public static class ValidationText
     }
 
     internal static string WhyIncomplete(ValidationSummary outcome) =>
-        $"It was interrupted{(outcome.Trouble is { } trouble ? $", because {trouble}" : "")}. Run the same command again to resume.";
+        $"It was interrupted{(outcome.Trouble is { } trouble ? $", because {trouble}" : "")}."
+        + (CanResume(outcome) ? " Run the same command again to resume." : "");
+
+    internal static bool CanResume(ValidationSummary outcome) => !outcome.IsRetest && outcome.Plan.Audience.Source != SystemSource.Code;
 
     internal static string FindingsHeading(ValidationSummary outcome) =>
         outcome.Entries.Count > 1 ? "Findings, in the order to fix them" : "Finding";
@@ -186,7 +203,7 @@ public static class ValidationText
         ("Known findings that need more replays", InStage(outcome.IsRetest ? [] : lives, FindingTrend.NotTried)),
         ("Saved reproducers", outcome.IsRetest ? [] : SavedLines([.. outcome.Retests.Where(result => result.Finding.IsSaved)])),
         ("Expected", ExpectedSection.Notes(outcome)),
-        ("Warnings", outcome.Results.Combined.Warnings.Select(warning => warning.Describe())),
+        ("Warnings", outcome.Results.Combined.Warnings.Select(warning => warning.Describe(outcome.Plan.Audience))),
         ("Notices", outcome.Coverage.Notices),
     ];
 
@@ -206,11 +223,4 @@ public static class ValidationText
         $"{saved.Count(result => result.Status == RetestStatus.Fixed)} of {saved.Count} passed.",
         .. saved.Where(result => result.Status is RetestStatus.NotTriggered or RetestStatus.FailingDifferently).Select(e => e.Sentence),
     ];
-
-    private static IEnumerable<string> GapLines(ValidationSummary outcome)
-    {
-        var rest = outcome.Gaps.Where(gap => !gap.IsMajor).Sum(gap => Math.Max(1, gap.Names.Count));
-        return outcome.Gaps.Where(gap => gap.IsMajor).Select(gap => gap.Sentence!)
-            .Concat(rest == 0 ? [] : [$"The report explains {rest} more."]);
-    }
 }

@@ -81,7 +81,8 @@ internal static class FindingAssumptions
 
         yield return "The disks were ext4 with commit=300,noauto_da_alloc, which keeps unsynced changes at risk longer than its defaults.";
         var world = test.Record.Plan.World is WorldCatalog.Netns or WorldCatalog.Lockstep ? "" : $" with --world {WorldCatalog.Netns}";
-        yield return DescribeExt4(seen.Trigger) ?? $"It was not replayed with the defaults; the flag --ext4-defaults does that{world}.";
+        yield return DescribeExt4(seen.Trigger)
+            ?? $"It was not replayed with the defaults; `run`, `rules` and `fuzz` do that with --ext4-defaults{world}.";
         if (seen.Trigger?.WithExt4Defaults is { Failed: > 0 })
             yield return "With those, ext4 writes names back within about 5 s and data within about 30 s, so the power must fail before.";
     }

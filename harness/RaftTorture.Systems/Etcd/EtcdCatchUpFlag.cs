@@ -23,9 +23,13 @@ internal static class EtcdCatchUpFlag
     /// <param name="userArguments">The arguments that the user has set. They are not overridden.</param>
     public static string[] Arguments(string program, int snapshotThreshold, IReadOnlyList<string> userArguments) =>
         snapshotThreshold > 0 && !userArguments.Any(argument => Names.Any(argument.StartsWith))
-        && ByProgram.GetOrAdd(program, _ => FlagOf(arguments => Ask(program, arguments))) is { } flag
+        && FlagOf(program) is { } flag
             ? [$"{flag}={Math.Max(1, snapshotThreshold / 10)}"]
             : [];
+
+    /// <summary>Names the first version with the flag; null if the program has it.</summary>
+    public static string? AdviceFor(string program) =>
+        FlagOf(program) is null ? "Test etcd 3.5.14 or later, which can retain fewer entries, as in etcd@/path/to/etcd" : null;
 
     /// <param name="ask">Runs etcd with some arguments, and returns its exit code and output.</param>
     /// <remarks>Version 3.5 does not mention the flag in its help, but refuses flags that it does not know.</remarks>
@@ -34,6 +38,8 @@ internal static class EtcdCatchUpFlag
         var help = ask(["--help"]).Output;
         return Array.Find(Names, help.Contains) ?? Array.Find(Names, name => ask([$"{name}=1", "--version"]).ExitCode == 0);
     }
+
+    private static string? FlagOf(string program) => ByProgram.GetOrAdd(program, _ => FlagOf(arguments => Ask(program, arguments)));
 
     /// <summary>Runs etcd. A failure to start it is ignored here, because starting the cluster will report it.</summary>
     private static (int ExitCode, string Output) Ask(string program, string[] arguments)

@@ -35,6 +35,7 @@ internal sealed class EtcdSystem(SystemContext setting, string program) : IOpera
         {
             Options = [Reads, Lease],
             Checks = plan => new() { AllowsStaleReads = Reads.In(plan) == Serializable },
+            SnapshotAdvice = EtcdCatchUpFlag.AdviceFor,
         };
 
     public string Name => "etcd";

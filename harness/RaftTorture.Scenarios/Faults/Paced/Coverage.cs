@@ -44,6 +44,26 @@ public static class Coverage
         ];
     }
 
+    /// <summary>Returns the rows of a validation's run. Its user cannot choose the faults or the length of a run.</summary>
+    /// <param name="asked">The plan before the faults that are not available were left out.</param>
+    internal static IEnumerable<SituationCoverage> ForValidation(RunRecord record, Plan asked, Audience audience)
+    {
+        var (had, wanted) = (NemesisCatalog.Kinds(record.Plan), NemesisCatalog.Kinds(asked));
+        return For(record).Select(row => row.WhyNot is null or NoTurn ? row : row with { WhyNot = WhyNot(row) });
+
+        string? WhyNot(SituationCoverage row)
+        {
+            var needs = Listed(record.Plan).First(each => each.Name == row.Name).Needs;
+            if (needs.FirstOrDefault(kinds => !kinds.Any(had.Contains)) is not [var kind, ..])
+                return row.Begun > 0 ? "it began, but could not be set up" : row.WhyNot;
+            if (!WorldCatalog.Has(asked.World, kind))
+                return row.WhyNot;
+            if (!wanted.Contains(kind))
+                return "no real-time test had this kind of fault";
+            return audience.Source == SystemSource.BuiltIn ? $"needs {kind.Word()} faults, which are not available here" : row.WhyNot;
+        }
+    }
+
     private static IEnumerable<Situation> Listed(Plan plan) => Situations.For(plan).Append(Situations.Return(plan));
 
     /// <summary>The faults and the information that a run had available to set up situations.</summary>

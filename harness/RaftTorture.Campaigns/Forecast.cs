@@ -1,0 +1,86 @@
+using RaftTorture.Lockstep;
+using RaftTorture.Lockstep.Fuzz;
+using static RaftTorture.Campaigns.English;
+
+namespace RaftTorture.Campaigns;
+
+/// <summary>What a validation can test in lockstep, and how long its rules will take, as far as one cluster shows.</summary>
+public sealed record Forecast
+{
+    /// <summary>The share of a budget that the rules have. The rest is for <c>target check</c> and the first real-time test.</summary>
+    private const double RuleShare = 0.6;
+
+    /// <summary>Why no test can run in lockstep; null if tests can.</summary>
+    public string? WhyNoLockstep { get; init; }
+
+    /// <summary>Whether this machine has lockstep for such a system, but its cluster does not work there.</summary>
+    public bool IsBroken { get; init; }
+
+    /// <summary>How one of its own tests has failed; null if none has.</summary>
+    public string? Failure { get; init; }
+
+    /// <summary>What its experiments have shown, one line each.</summary>
+    public IReadOnlyList<string> Observations { get; init; } = [];
+
+    /// <summary>The rules and activities that cannot run.</summary>
+    public IReadOnlyList<string> Untestable { get; init; } = [];
+
+    /// <summary>The id of each <see cref="Prerequisite"/> that is missing.</summary>
+    public IReadOnlyList<string> Lacks { get; init; } = [];
+
+    /// <summary>How long the forecast took.</summary>
+    public double Seconds { get; init; }
+
+    /// <summary>How much real time passes for each test of a rule, if they run side by side as in a validation.</summary>
+    public double SecondsPerTest { get; init; }
+
+    internal IEnumerable<Rule> Rules => Rule.All.ExceptBy(Untestable, rule => rule.Name);
+
+    internal IEnumerable<Activity> Activities => Activity.All.ExceptBy(Untestable, activity => activity.Id);
+
+    /// <summary>The budget in which each of the <see cref="Rules"/> gets all its tests.</summary>
+    internal double Minutes =>
+        Math.Ceiling((Seconds + (SecondsPerTest * Rules.Sum(rule => rule.Variants + rule.ExtraVariants.Length))) / RuleShare / 60);
+
+    /// <summary>The text that <c>target check</c> and <c>validate</c> print.</summary>
+    public IEnumerable<string> Lines(CampaignPlan plan) =>
+        Sentences(plan).Select(sentence => $"  {plan.Audience.Reword(sentence).TrimEnd('.')}.").Prepend($"Forecast, after {Seconds:0} s:");
+
+    /// <summary>Finds the change with which the most rules and activities could run; null if the user can make none.</summary>
+    internal (string Advice, (Method Method, string Name)[] Gain)? BestChange(CampaignPlan plan)
+    {
+        var missing = Prerequisite.All.IntersectBy(Lacks, each => each.Id).ToList();
+        var subjects = Untestable.Select(name => (Method: Rule.Find(name) is null ? Method.Fuzz : Method.Rules, Name: name));
+        var changes =
+            from subject in subjects
+            let needed = missing.FindAll(each => each.IsNeededBy(subject.Method, subject.Name))
+            where needed.Count == 1
+            group subject by needed[0] into gain
+            let advice = gain.Key.Advice(plan.Audience)
+            where advice is not null
+            orderby gain.Count() descending
+            select ((string, (Method, string)[])?)(advice, gain.ToArray());
+        return changes.FirstOrDefault();
+    }
+
+    private IEnumerable<string> Sentences(CampaignPlan plan)
+    {
+        foreach (var observation in Observations)
+            yield return observation;
+        if (Failure is not null)
+            yield return $"A test has already failed: {Failure}";
+        if (WhyNoLockstep is not null)
+        {
+            yield return $"No rule and no activity can run, because lockstep does not work: {WhyNoLockstep}";
+            yield break;
+        }
+
+        var others = Rule.All.Except(Rules).Select(rule => rule.Name).ToList();
+        yield return $"{Rules.Count()} of {Rule.All.Length} rules and {Activities.Count()} of {Activity.All.Length} activities can run"
+            + (others is [] ? "" : $", but not {string.Join(", ", others)}");
+        if (BestChange(plan) is var (advice, gain))
+            yield return $"The best change adds {CoverageGap.Describe(gain)}. {advice}";
+        var more = Minutes > plan.BudgetMinutes ? $", not {plan.BudgetMinutes}. Set --budget to {Minutes}" : "";
+        yield return $"To decide these rules on this machine, a validation needs about {Count(Minutes, "minute")}{more}";
+    }
+}
