@@ -35,7 +35,7 @@ public sealed record ResolvedPlan(Plan Plan, SystemFactory? System)
     {
         written = written with { NodeArguments = GivenSecrets.Hide(written.NodeArguments) };
         system ??= FindSystem(written);
-        var plan = SystemCatalog.WithCustomFaults(written with { Revision = written.Revision }, system);
+        var plan = SystemCatalog.WithCustomFaults(written, system);
         var notes = ImmutableArray.CreateBuilder<string>();
         plan = system?.ComposeNodes is { } services ? InCompose(plan, origin, services, notes.Add)
             : plan.Has.World ? plan
@@ -53,6 +53,7 @@ public sealed record ResolvedPlan(Plan Plan, SystemFactory? System)
             Nodes = Rule.OfTrial(plan) is { } rule ? [.. plan.Nodes.Take(rule.NodeCount)]
                 : system?.ComposeNodes is null ? Episode.NodesFor(plan)
                 : plan.Nodes,
+            Revision = plan.Revision is 1 or 2 ? null : plan.Revision,
             Workload = plan.Workload,
             Nemesis = !plan.Has.Nemesis && OperatingSystem.IsWindows() ? plan.Nemesis.Remove("pause") : plan.Nemesis, // It cannot pause.
             Concurrency = plan.Concurrency,

@@ -17,7 +17,6 @@ internal sealed record WorldClusterOptions
             Abilities = abilities,
             Seed = plan.Seed,
             Workload = plan.Workload,
-            MayInferLeader = !plan.IsPaced || !plan.IsFirstRevision,
             DemandsService = plan.System != Plan.ReferenceSystem,
             VerifiesPause = NemesisCatalog.Kinds(plan).Contains(FaultKind.Pause),
             StartStrike = PlannedStrikes.AtStart(plan),
@@ -43,12 +42,6 @@ internal sealed record WorldClusterOptions
     /// Whether the start includes a successful read and a test kill. It is true for all systems but the reference system.
     /// </summary>
     public bool DemandsService { get; init; }
-
-    /// <summary>
-    /// Whether the leader may be inferred if nodes do not report it. It is false for recorded paced plans, whose random situations would
-    /// change.
-    /// </summary>
-    public bool MayInferLeader { get; init; } = true;
 
     /// <inheritdoc cref="SystemFactory.IsForExperiments"/>
     public bool IsForExperiments { get; init; }

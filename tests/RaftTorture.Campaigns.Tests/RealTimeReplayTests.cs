@@ -39,6 +39,19 @@ public class RealTimeReplayTests : ValidationFixture
     public async Task A_reproducer_without_needs_requires_what_its_test_attempts(string plan, string replay, string? lacking) =>
         AssertLacks(await RetestAsync(Saved($"plan: {{{plan}, world: netns, seed: 1}}"), RunOf(plan, replay)), lacking);
 
+    [TestCase("nemesis: [paced, kill], workload: register", RetestStatus.NotTriggered)]
+    [TestCase("nemesis: [paced, kill], revision: 2", RetestStatus.NotTriggered)]
+    [TestCase("nemesis: [kill], workload: mixed", RetestStatus.NotTriggered)]
+    [TestCase("nemesis: [kill], workload: mixed, revision: 2", RetestStatus.Fixed)]
+    [TestCase("nemesis: [paced, kill], workload: register, revision: 3", RetestStatus.Fixed)]
+    [TestCase("nemesis: [kill], workload: register", RetestStatus.Fixed)]
+    public async Task A_pass_shows_no_fix_if_the_plan_had_another_schedule(string plan, RetestStatus status)
+    {
+        var result = await RetestAsync(Saved($"plan: {{{plan}, world: netns, seed: 1}}"), RunOf(plan, "kill"));
+
+        Assert.That(result.Status, Is.EqualTo(status));
+    }
+
     [TestCase("run: {}", "kill", "a power cut")]
     [TestCase("run: {}", "kill cut", null)]
     [TestCase("run: {}\nneeds: []", "kill", null)]

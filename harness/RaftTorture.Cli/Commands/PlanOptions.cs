@@ -171,12 +171,6 @@ internal static class PlanOptions
             + "faults are injected at random. `all` means every family that the world supports, "
             + $"and `custom` every fault that the system defines. Names: {string.Join(", ", NemesisCatalog.Names)}.",
             (plan, names) => plan with { Nemesis = names == "none" ? [] : Named("--nemesis", names), CustomFaults = null });
-        yield return Of<int>(
-            heading, ["--revision"], "N",
-            $"The revision of the paced schedule and of the mixed workload. Default: {PlanDefaults.LatestRevision}. "
-            + "If you give both --workload and fault families in --nemesis, the default is 1, "
-            + "so that commands recorded by earlier versions keep their schedule.",
-            (plan, revision) => plan with { Revision = revision });
         yield return Of<string>(
             heading, ["--defer-situations"], "NAMES",
             "The situations that the paced schedule sets up only after all others, separated by commas.",

@@ -25,6 +25,8 @@ namespace RaftTorture.Engine.Methods;
 /// </summary>
 public sealed class MethodRun
 {
+    private const string OlderSchedule = "it passed, but its plan has no 'revision: 3', so its seed now gives another test";
+
     private const string RequestFile = "method.json", ReportFile = "method-result.json";
 
     private readonly RunDirectory _files;
@@ -107,6 +109,8 @@ public sealed class MethodRun
     internal static CaseResult ResultOf(CampaignCase each, RunRecord record, Occurrence[] occurrences, bool isCutShort)
     {
         var (verdict, result) = (record.Verdict, RealCases.ResultOf(each, record, "."));
+        if (result.Validity == Validity.Valid && each.Known?.Plan is { } yaml && PlanYaml.Parse(yaml).HasOlderSchedule)
+            result = result with { Validity = Validity.Unknown, Sentence = OlderSchedule };
         var name = each.Operation ?? $"seed {each.Seed}";
         var isLate = record.ToOverload() != Overload.None;
         var failures = TrialFailure.AllInRun(verdict, record.Plan.Operation);

@@ -171,7 +171,7 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
         if (each.Workload is { } workload)
             plan = plan with { Workload = workload };
         if (each.Nemesis is { } nemesis)
-            plan = plan with { Nemesis = [.. nemesis.Split(',')], Revision = PlanDefaults.LatestRevision };
+            plan = plan with { Nemesis = [.. nemesis.Split(',')] };
         return template.Has.Nodes || system?.ComposeNodes is not null || each.Nodes is not { } count
             ? plan
             : plan with { Nodes = [.. Enumerable.Range(1, count).Select(number => $"n{number}")] };

@@ -134,7 +134,6 @@ public static class RepeatCommand
             .. Unless("--check-time-limit", Text(plan.CheckSeconds), Text(usual.CheckSeconds)),
             .. Unless("--check-memory", Text(plan.CheckBytes), Text(usual.CheckBytes)),
             .. Unless("--defer-situations", string.Join(',', plan.DeferredSituations ?? []), ""),
-            .. Unless("--revision", $"{plan.Revision}", ""),
         ];
     }
 

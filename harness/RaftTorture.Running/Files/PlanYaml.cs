@@ -46,6 +46,9 @@ public static class PlanYaml
     {
         var plan = (Plan)new YamlRecordReader(file).Read(new Plan { Seed = 0 }, root);
 
+        // Only revision 1 had these situations.
+        plan = plan with { DeferredSituations = plan.DeferredSituations?.RemoveRange(["short leaders", "late requests"]) };
+
         // Earlier versions wrote shrunk plans without the world local and the workload register.
         return plan.Name.EndsWith("-shrunk", StringComparison.Ordinal) && !plan.Scenario.IsEmpty
             ? plan with { World = plan.World, Workload = plan.Has.Workload ? plan.Workload : PlanDefaults.Register }

@@ -61,9 +61,8 @@ public static class NemesisCatalog
         kind != FaultKind.Point && !IsLocalClock(plan, kind) && WorldCatalog.Has(plan.World, kind)
         && (plan.System == Plan.ReferenceSystem || !kind.NeedsLeaderToHeal());
 
-    /// <summary>Whether <c>paced</c> on its own includes a kind of fault. <c>local</c> has clock faults from revision 3 on.</summary>
-    private static bool IsAmongPaced(Plan plan, FaultKind kind) =>
-        PacedKinds.Contains(kind) && WorldCatalog.Has(plan.World, kind) && (plan.Revision >= 3 || !IsLocalClock(plan, kind));
+    /// <summary>Whether <c>paced</c> on its own includes a kind of fault.</summary>
+    private static bool IsAmongPaced(Plan plan, FaultKind kind) => PacedKinds.Contains(kind) && WorldCatalog.Has(plan.World, kind);
 
     private static bool IsLocalClock(Plan plan, FaultKind kind) => kind == FaultKind.Clock && plan.World == WorldCatalog.Local;
 
@@ -73,11 +72,7 @@ public static class NemesisCatalog
     /// <param name="isAvailable">Whether the world, the machine and the system have a family.</param>
     /// <returns>The same plan if it names families, or if none is available.</returns>
     public static Plan WithFamilies(Plan plan, Func<FaultKind, bool> isAvailable) => IsOnlyPaced(plan)
-        ? plan with
-        {
-            Nemesis = [PlanDefaults.Paced, .. Kinds(plan).Where(isAvailable).Select(kind => kind.Word())],
-            Revision = plan.Revision,
-        }
+        ? plan with { Nemesis = [PlanDefaults.Paced, .. Kinds(plan).Where(isAvailable).Select(kind => kind.Word())] }
         : plan;
 
     /// <summary>Whether a plan says only <c>paced</c>, perhaps with custom faults.</summary>

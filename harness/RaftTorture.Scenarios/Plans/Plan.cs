@@ -14,6 +14,7 @@ public sealed record Plan
     /// </summary>
     private string? _name, _world, _workload;
     private ImmutableArray<string>? _nodes, _nemesis;
+    private readonly int? _revision;
     private int? _concurrency, _clientsPerNode;
     private double? _timeLimitSeconds;
 
@@ -102,10 +103,13 @@ public sealed record Plan
     }
 
     /// <summary>
-    /// The revision of the paced schedule and of the <c>mixed</c> workload; null for the first, or if the plan uses neither. Default: the
-    /// latest, unless the plan names both its workload and its faults, as plans recorded before revisions existed do.
+    /// The revision of the paced schedule and of the <c>mixed</c> workload with which it was recorded; null if the plan uses neither.
     /// </summary>
-    public int? Revision { get => field ?? PlanDefaults.Revision(this); init; }
+    public int? Revision
+    {
+        get => _revision ?? (IsPaced || Workload == PlanDefaults.Mixed ? PlanDefaults.LatestRevision : null);
+        init => _revision = value;
+    }
 
     /// <summary>The shapes of partitions; empty for all (<see cref="Faults.PartitionFaultGenerator.Shapes"/>).</summary>
     public ImmutableArray<string> PartitionTargets { get; init; } = [];
@@ -254,7 +258,17 @@ public sealed record Plan
 
     internal bool IsPaced => Nemesis.Contains(PlanDefaults.Paced);
 
-    internal bool IsFirstRevision => Revision is null or 1;
+    /// <summary>Whether it was recorded with a revision for which its seed gave another test.</summary>
+    internal bool HasOlderSchedule
+    {
+        get
+        {
+            // Plans of revision 1 have no number, and name their workload and their families. Revision 3 kept the workload of 2.
+            var isRecorded = Has is { Workload: true, Nemesis: true } && Nemesis is not [PlanDefaults.Paced];
+            var revision = _revision ?? (isRecorded ? 1 : PlanDefaults.LatestRevision);
+            return IsPaced ? revision < PlanDefaults.LatestRevision : Workload == PlanDefaults.Mixed && revision == 1;
+        }
+    }
 
     /// <summary>Which of the fields with a variable default the plan names.</summary>
     internal (bool Name, bool World, bool Nodes, bool Workload, bool Nemesis) Has =>

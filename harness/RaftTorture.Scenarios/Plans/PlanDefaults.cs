@@ -13,9 +13,7 @@ public static class PlanDefaults
 
     public const double IntervalSeconds = 5;
 
-    /// <summary>
-    /// Incremented whenever a change alters the schedule that a seed produces. Plans that name an earlier revision keep their behaviour.
-    /// </summary>
+    /// <summary>Incremented whenever a change alters what a seed generates. Every plan runs the latest revision.</summary>
     public const int LatestRevision = 3;
 
     internal const string Mixed = "mixed", Register = "register";
@@ -48,15 +46,6 @@ public static class PlanDefaults
         plan.IsScripted || plan.Traits().IsStepped ? [] : ReasonsForRandom(plan).Any() ? RandomFamilies(plan) : [Paced];
 
     /// <summary>
-    /// The default revision. A plan that names both its workload and its fault families may be an old recording, so it keeps revision 1.
-    /// </summary>
-    internal static int? Revision(Plan plan)
-    {
-        var mayBeRecorded = plan.Has is { Workload: true, Nemesis: true } && plan.Nemesis is not [Paced];
-        return (plan.IsPaced || plan.Workload == Mixed) && !mayBeRecorded ? LatestRevision : null;
-    }
-
-    /// <summary>
     /// One notice for each default that a setting has replaced by a weaker one. Maelstrom programs and lockstep runs get none.
     /// </summary>
     internal static IEnumerable<string> Notes(Plan plan)
@@ -66,9 +55,8 @@ public static class PlanDefaults
         if (!plan.Has.Nemesis && !plan.IsScripted && ReasonsForRandom(plan).ToArray() is [_, ..] reasons)
             yield return $"using the random schedule ({string.Join(',', plan.Nemesis)}) because of {string.Join(" and ", reasons)}: "
                 + $"without that, the run gets the default schedule, {Paced}, which finds more bugs";
-        if (plan is { IsPaced: true, Revision: null })
-            yield return "using revision 1 of the schedule, as the plan names a workload and families, like those that earlier versions "
-                + $"recorded: add --revision {LatestRevision} for the default, which finds more bugs";
+        if (plan.Revision < LatestRevision)
+            yield return $"the plan was recorded with revision {plan.Revision} of the schedule, so its seed now gives another test";
         if (!plan.Has.Workload && LimitsKeys(plan))
             yield return $"using the workload {Register} because of a number of keys or of operations per key: "
                 + $"name the workload {Mixed} for the default, which also finds lost writes";

@@ -44,8 +44,7 @@ internal sealed class PacedSchedule(Plan plan) : IGeneratedSchedule
     private static IEnumerable<Move> Moves(Scene scene, SeededRandom random)
     {
         var absentSinceNs = 0L;
-        var order = scene.Plan.IsFirstRevision ? OriginalOrder(scene.Plan, random.Fork("order")) : Order(scene, random.Fork("order"));
-        foreach (var (number, situation) in order.Index())
+        foreach (var (number, situation) in Order(scene, random.Fork("order")).Index())
         {
             if (scene.HasOutage)
                 yield break;
@@ -72,9 +71,8 @@ internal sealed class PacedSchedule(Plan plan) : IGeneratedSchedule
     private static IEnumerable<Move> EndAbsence(Scene scene, long sinceNs, SeededRandom random)
     {
         yield return new Move.Wait(() => scene.NowNs >= sinceNs + Situations.AbsenceNs(scene), long.MaxValue);
-        var situation = Situations.Return(scene.Plan);
-        scene.Begin(situation, random);
-        yield return new Move.Call(situation.Moves(scene));
+        scene.Begin(Situations.Return, random);
+        yield return new Move.Call(Situations.Return.Moves(scene));
         yield return scene.HealAll();
         yield return scene.AwaitService();
     }
@@ -89,16 +87,16 @@ internal sealed class PacedSchedule(Plan plan) : IGeneratedSchedule
     /// </remarks>
     private static IEnumerable<Situation?> Order(Scene scene, SeededRandom random)
     {
-        Situation[] opening = [.. Situations.For(scene.Plan).Intersect(Opening)], cheap = [Situations.NewLeader, Situations.PausedLeader];
+        Situation[] cheap = [Situations.NewLeader, Situations.PausedLeader];
         var possible = Situations.For(scene.Plan).Where(each => each.IsPossible(scene)).OrderBy(each => each.Urgency).ToList();
         var share = ((scene.Plan.Seed % Shares) + Shares) % Shares;
-        var own = possible.Except(opening)
+        var own = possible.Except(Opening)
             .Where((each, index) => scene.Plan.DeferredSituations is { } later ? !later.Contains(each.Name) : index % Shares == share)
             .ToList();
-        foreach (var situation in opening.Concat(Shuffled(own)))
+        foreach (var situation in Opening.Concat(Shuffled(own)))
             yield return situation;
         var count = 0;
-        for (var round = possible.Except([.. opening, .. own]); ; round = possible)
+        for (var round = possible.Except([.. Opening, .. own]); ; round = possible)
         {
             foreach (var situation in Shuffled(round))
             {
@@ -111,17 +109,5 @@ internal sealed class PacedSchedule(Plan plan) : IGeneratedSchedule
         }
 
         IEnumerable<Situation> Shuffled(IEnumerable<Situation> situations) => random.Shuffle(situations).OrderBy(each => each.Urgency);
-    }
-
-    /// <summary>The order of revision 1: a lost leader, and then rounds in which urgent situations tend to come early.</summary>
-    private static IEnumerable<Situation?> OriginalOrder(Plan plan, SeededRandom random)
-    {
-        yield return Situations.LostLeader;
-        while (true)
-        {
-            foreach (var situation in Situations.For(plan).OrderBy(each => random.Fraction() * (each.Urgency == Urgency.Late ? 3 : 1)))
-                yield return situation;
-            yield return null;
-        }
     }
 }

@@ -30,11 +30,10 @@ public static class MixedWorkload
         var registers = RegisterWorkload.Create(plan, data, operations);
         var random = new SeededRandom(plan.Seed).Fork(Name);
         var writes = new Always<Operation>(context => WriteOnce(context.Serial));
-        IGenerator<Operation>[] chains = plan.IsFirstRevision || !operations.Contains(Functions.Cas)
+        IGenerator<Operation>[] chains = !operations.Contains(Functions.Cas)
             ? []
             : [KeyedLoad.Over(plan with { KeyCount = 1 }, number => $"{ChainPrefix}{number}", (key, own) => new CasChain(key, data, own))];
-        IGenerator<Operation> changes =
-            plan.IsFirstRevision || !operations.Contains(OptionalOperations.Delete) ? writes : new LateDeletes(writes, []);
+        IGenerator<Operation> changes = operations.Contains(OptionalOperations.Delete) ? new LateDeletes(writes, []) : writes;
         var once = new Mix<Operation>(random.Fork("once"), [changes, new RecentReads(writes, random.Fork("reads"), []), .. chains]);
         return registers with
         {

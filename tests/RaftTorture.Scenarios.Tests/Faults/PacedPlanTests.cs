@@ -37,21 +37,16 @@ public sealed class PacedPlanTests
     public void A_key_count_selects_the_register_workload() =>
         Assert.That((Default with { KeyCount = 1 }).Workload, Is.EqualTo("register"));
 
-    [Test]
-    public void A_plan_uses_the_latest_schedule_revision_unless_an_earlier_version_may_have_recorded_it()
-    {
-        var named = Default with { Workload = "mixed", Nemesis = ["paced"] };
+    [TestCase("paced,kill", "register", 3)]
+    [TestCase("partition,kill", "mixed", 3)]
+    [TestCase("partition,kill", "register", null)]
+    public void A_plan_that_depends_on_the_revision_records_the_latest(string nemesis, string workload, int? revision) =>
+        Assert.That((Default with { Nemesis = [.. nemesis.Split(',')], Workload = workload }).Revision, Is.EqualTo(revision));
 
-        Assert.That(NemesisCatalog.WithFamilies(named, _ => true).Revision, Is.EqualTo(PlanDefaults.LatestRevision));
-        Assert.That((Default with { Nemesis = ["paced", "kill"] }).Revision, Is.EqualTo(PlanDefaults.LatestRevision));
-        Assert.That((named with { Nemesis = ["paced", "kill"] }).Revision, Is.Null);
-    }
-
-    [TestCase("paced", 3, true)]
-    [TestCase("paced", 2, false)]
-    [TestCase("all", 3, false)]
-    public void Only_new_paced_plans_get_clock_faults_in_the_local_world(string nemesis, int revision, bool hasClock) => Assert.That(
-        NemesisCatalog.Kinds(Default with { Nemesis = [nemesis], Revision = revision }).Contains(FaultKind.Clock), Is.EqualTo(hasClock));
+    [TestCase("paced", true)]
+    [TestCase("all", false)]
+    public void Only_paced_plans_get_clock_faults_in_the_local_world(string nemesis, bool hasClock) =>
+        Assert.That(NemesisCatalog.Kinds(Default with { Nemesis = [nemesis] }).Contains(FaultKind.Clock), Is.EqualTo(hasClock));
 
     [Test]
     public void A_revision_of_a_later_version_is_refused() =>

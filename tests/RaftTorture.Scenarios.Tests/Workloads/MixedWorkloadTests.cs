@@ -36,21 +36,20 @@ public sealed class MixedWorkloadTests
         Assert.That(values.Select(value => (value.Length + 50) / 100).Distinct(), Is.EquivalentTo(new[] { 0, 2, 15, 60 }));
     }
 
-    [TestCase(1, false)]
-    [TestCase(2, true)]
-    public void Applying_entries_twice_leaves_a_detectably_wrong_value_from_revision_2_on(int revision, bool shows)
+    [Test]
+    public void Applying_entries_twice_leaves_a_detectably_wrong_value()
     {
-        var (log, state) = Replicate(revision);
+        var (log, state) = Replicate();
 
         var replayed = Enumerable.Range(1, 10).Select(tenth => Apply(log.TakeLast(tenth * log.Count / 10), new(state)));
 
-        Assert.That(replayed.Select(replica => replica.Except(state).Any()), Is.All.EqualTo(shows));
+        Assert.That(replayed.Select(replica => replica.Except(state).Any()), Is.All.True);
     }
 
     [Test]
     public void A_cas_chain_detects_any_skipped_entry()
     {
-        var (log, state) = Replicate(revision: 2);
+        var (log, state) = Replicate();
         var links = log.Where(entry => entry.F == Functions.Cas && MixedWorkload.IsChain(entry.Key))
             .Where(entry => !$"{entry.Value}".Contains("decoy"));
 
@@ -59,17 +58,16 @@ public sealed class MixedWorkloadTests
         Assert.That(replicas.Select(replica => state.Except(replica).Any()), Is.Not.Empty.And.All.True);
     }
 
-    [TestCase(1, 0, 0)]
-    [TestCase(2, 40, 70)]
-    public void Some_keys_are_deleted_after_their_only_write(int revision, int least, int most)
+    [Test]
+    public void Some_keys_are_deleted_after_their_only_write()
     {
-        var plan = new Plan { Seed = 1, Revision = revision };
+        var plan = new Plan { Seed = 1 };
         var load = WorkloadCatalog.Create(plan, new PlainData(), Functions.Read, Functions.Write, OptionalOperations.Delete).Load;
 
         var sent = new Playback<Operation>(answer: each => Apply(each.Item, [])).Take(load, 2000).Select(each => each.Item);
 
         var deleted = sent.Where(each => each.IsWrite).GroupBy(each => each.Key, each => each.IsDelete).Where(key => key.Contains(true));
-        Assert.That(deleted.ToList(), Has.Count.InRange(least, most).And.All.EqualTo(new[] { false, true }));
+        Assert.That(deleted.ToList(), Has.Count.InRange(40, 70).And.All.EqualTo(new[] { false, true }));
     }
 
     [Test]
@@ -83,10 +81,10 @@ public sealed class MixedWorkloadTests
     }
 
     /// <summary>The log and the state of a correct store with one client.</summary>
-    private static (List<Operation> Log, Dictionary<string, Value> State) Replicate(int revision)
+    private static (List<Operation> Log, Dictionary<string, Value> State) Replicate()
     {
         var state = new Dictionary<string, Value>();
-        var load = WorkloadCatalog.Create(new Plan { Seed = 1, Revision = revision }, new PlainData()).Load;
+        var load = WorkloadCatalog.Create(new Plan { Seed = 1 }, new PlainData()).Load;
         var client = new Playback<Operation>(answer: sent => Apply(sent.Item, state));
         List<Operation> log = [.. client.Take(load, 1000).Select(sent => sent.Item)];
         return (log, Apply(log, []));

@@ -9,7 +9,7 @@ public static class Coverage
     /// <summary>The reason for a situation that was not set up only because the time was up.</summary>
     internal const string NoTurn = "the run ended before its turn: increase --time-limit, or run more seeds with --test-count";
 
-    internal static IEnumerable<string> SituationNames => Situations.All.Select(each => each.Name).Distinct();
+    internal static IEnumerable<string> SituationNames => Situations.All.Select(each => each.Name);
 
     /// <summary>A row for each situation that the run could have had; empty if it was not paced.</summary>
     /// <remarks>
@@ -64,7 +64,7 @@ public static class Coverage
         }
     }
 
-    private static IEnumerable<Situation> Listed(Plan plan) => Situations.For(plan).Append(Situations.Return(plan));
+    private static IEnumerable<Situation> Listed(Plan plan) => Situations.For(plan).Append(Situations.Return);
 
     /// <summary>The faults and the information that a run had available to set up situations.</summary>
     /// <param name="WhyUnsupported">Null if that is no longer known.</param>

@@ -142,8 +142,7 @@ public sealed class ReplicaExam
 
             // An indeterminate write may take effect late, so a difference is a violation only if the earlier node returns the same value
             // again.
-            if (!_scene.Plan.IsFirstRevision)
-                left.AddRange([.. audits.Where(earlier => earlier.Value.DiffersFrom(audit)).Select(earlier => earlier.Key).Except(left)]);
+            left.AddRange([.. audits.Where(earlier => earlier.Value.DiffersFrom(audit)).Select(earlier => earlier.Key).Except(left)]);
         }
     }
 

@@ -138,7 +138,7 @@ internal sealed partial class Scene(Plan plan, PacedLoad load, ClusterTraits tra
 
         // A paused leader may also get cut off. That election is still measured, so that a split vote in the first one does not set the
         // pace of the whole run.
-        _deposedNs = isRemoval && !plan.IsFirstRevision && _deposedNs is not null ? _deposedNs : deposes ? NowNs : null;
+        _deposedNs = isRemoval && _deposedNs is not null ? _deposedNs : deposes ? NowNs : null;
         return new FaultCause.Situation(_situation);
     }
 

@@ -26,21 +26,28 @@ internal static partial class Situations
     public static readonly Situation NewLeader = new("new leader", ProbeNewLeader, [Partition], [Packet])
     { Urgency = First, Leader = Required, NeedsProbes = true, Rules = ["first-read"] };
 
-    /// <summary>Revision 1. Recorded plans depend on it, so neither its order nor the actions of its situations may change.</summary>
-    private static readonly ImmutableArray<Situation> Original =
+    /// <summary>
+    /// What a seed generates depends on this order. Situations that only luck would put in the right order are left to <c>rules</c>.
+    /// </summary>
+    public static readonly ImmutableArray<Situation> All =
     [
         LostLeader,
+        CrashedLeader,
+        PausedLeader,
+        NewLeader,
+        new("blackout", ProbeBlackout, Crashes) { Urgency = First, Rules = ["durable-entry"] },
+        new("only follower", LoseOnlyFollower, [Partition], Crashes) { Urgency = First, Leader = Required, Rules = ["durable-entry"] },
+        new("caught-up follower", CatchUpFollower, Removals) { Urgency = First, Leader = Guessed },
+        new("compacted tail", CompactTail, [Partition]) { Urgency = First, Leader = Guessed, Rules = ["deposed-read", "deposed-answer"] },
+        new("failed transfer", FailTransfer, [Transfer], Removals) { Urgency = First, Leader = Required },
+        new("failed snapshot", FailSnapshot, [Snapshot], [Disk]) { Urgency = First, Leader = Guessed },
         new("deposed leader", DeposeLeader, [Partition])
             { Urgency = Early, Leader = Guessed, Rules = ["deposed-read", "deposed-answer", "previous-entry"] },
         new("longer old log", FavorOldLog, [Partition]) { Urgency = Early, Leader = Required, Rules = ["up-to-date", "previous-entry"] },
-        PausedLeader with { Moves = PauseLeader },
-        new("short leaders", CutOffNewLeaders, [Partition]) { Leader = Required, Rules = ["previous-entry"] },
         new("two candidates", RaceTwoCandidates, [Partition], [Pause]) { Urgency = Early, Leader = Guessed, Rules = ["one-vote"] },
         new("restarted voters", RestartVoters, [Partition], [Pause], [Kill])
             { Urgency = Early, Leader = Required, Rules = ["durable-vote", "durable-term"] },
         new("bare majority", CrashBareMajority, [Partition], Crashes) { Urgency = Early, Leader = Guessed, Rules = ["durable-entry"] },
-        new("blackout", Blackout, Crashes) { Urgency = Early, Rules = ["durable-entry"] },
-        new("late requests", DelayRequests, [Packet]) { Leader = Guessed, Rules = ["old-leader"] },
         new("late replies", DelayReplies, [Packet], [Partition]) { Leader = Guessed, Rules = ["deposed-read"] },
         new("lagging follower", LeaveFollowerBehind, [Partition])
             { Urgency = Early, Leader = Guessed, BeginsIf = LostLeader.IsPossible, Rules = ["up-to-date"] },
@@ -52,33 +59,12 @@ internal static partial class Situations
         .. FaultKindExtensions.BuiltIn.Except(Scripted).Select(kind => new Situation(kind.Word(), scene => Single(scene, kind), [kind])),
     ];
 
-    /// <summary>Revision 2. It omits situations that only luck put in the right order, because <c>rules</c> tests those.</summary>
-    private static readonly ImmutableArray<Situation> Second =
-    [
-        LostLeader,
-        PausedLeader,
-        NewLeader,
-        new("blackout", ProbeBlackout, Crashes) { Urgency = First, Rules = ["durable-entry"] },
-        new("only follower", LoseOnlyFollower, [Partition], Crashes) { Urgency = First, Leader = Required, Rules = ["durable-entry"] },
-        new("caught-up follower", CatchUpFollower, Removals) { Urgency = First, Leader = Guessed },
-        new("compacted tail", CompactTail, [Partition]) { Urgency = First, Leader = Guessed, Rules = ["deposed-read", "deposed-answer"] },
-        new("failed transfer", FailTransfer, [Transfer], Removals) { Urgency = First, Leader = Required },
-        new("failed snapshot", FailSnapshot, [Snapshot], [Disk]) { Urgency = First, Leader = Guessed },
-        .. Original.ExceptBy(["lost leader", "paused leader", "blackout", "short leaders", "late requests"], situation => situation.Name),
-    ];
-
-    private static readonly ImmutableArray<Situation> Latest = Second.Insert(1, CrashedLeader);
-
-    /// <summary>The situations of all revisions, those of the latest first.</summary>
-    public static IEnumerable<Situation> All => Latest.Concat(Original);
-
-    /// <summary>The situations of a plan's revision, and one for each of its custom faults.</summary>
-    public static IEnumerable<Situation> For(Plan plan) => (plan.IsFirstRevision ? Original : plan.Revision == 2 ? Second : Latest)
-        .Concat(NemesisCatalog.CustomFamilies(plan).Select(family =>
-            new Situation(family.Name, scene => ApplyCustom(scene, family)) { Urgency = First }));
-
     /// <summary>The situation that ends a long absence. It runs when the absence is over, so it is not part of the order.</summary>
-    public static Situation Return(Plan plan) => new("return", plan.IsFirstRevision ? EndAbsence : EndAbsenceWithProbes, Stops);
+    public static readonly Situation Return = new("return", EndAbsenceWithProbes, Stops);
+
+    /// <summary>All situations, and one for each custom fault of a plan.</summary>
+    public static IEnumerable<Situation> For(Plan plan) => All.Concat(NemesisCatalog.CustomFamilies(plan).Select(family =>
+        new Situation(family.Name, scene => ApplyCustom(scene, family)) { Urgency = First }));
 
     /// <summary>How long a node stays away in a long absence: a sixth of the run, in which the others compact their logs.</summary>
     public static long AbsenceNs(Scene scene) => (long)(scene.Plan.TimeLimitSeconds * 1e9 / 6);
@@ -166,47 +152,6 @@ internal static partial class Situations
         yield return scene.CutOff(scene.Others(scene.Spare - 1, [successor, .. side]).Add(successor));
         yield return scene.AwaitService();
         yield return scene.Inspect();
-    }
-
-    /// <summary>The leader wakes up with open requests, and has a successor that it may not hear of.</summary>
-    private static IEnumerable<Move> PauseLeader(Scene scene)
-    {
-        var pause = new Fault.Pause([scene.Leader()]);
-        var cut = scene.Has(Partition) ? scene.CutOff(pause.Nodes) : null;
-        var hasTail = cut is not null && scene.OneIn(2);
-        if (hasTail)
-            yield return cut!;
-        yield return pause;
-        yield return scene.AwaitSuccessor(pause.Nodes);
-        var isReplaced = scene.WasServedWithout(pause.Nodes);
-        if (cut is not null)
-            yield return hasTail ? scene.Undo(cut) : cut;
-        yield return scene.Rest(hasTail ? 0.5 : 0);
-        yield return scene.Undo(pause);
-        scene.MarkBuilt(isReplaced);
-        yield return scene.Rest(0.5);
-    }
-
-    /// <summary>
-    /// Several leaders in a row are cut off right after their election, so that the logs end in entries of different terms (figure 8). On
-    /// slow links, several candidates compete in one term.
-    /// </summary>
-    private static IEnumerable<Move> CutOffNewLeaders(Scene scene)
-    {
-        if (scene.Has(Packet))
-            yield return scene.Delay(0.15);
-        List<string> leaders = [];
-        for (var left = 3 + scene.Below(2); left > 0 && scene.LeaderAmong(scene.Up.RemoveRange(leaders.TakeLast(1))) is { } leader; left--)
-        {
-            leaders.Add(leader);
-            ImmutableArray<string> away = [.. leaders.TakeLast(1 + scene.Below(scene.Spare)).Distinct()];
-            scene.Load.Burst = new(scene.View.Primaries, 6);
-            yield return scene.CutOff(away);
-            yield return scene.AwaitLeader(scene.Up.RemoveRange(away), 4);
-        }
-
-        scene.MarkBuilt(leaders.Count >= 3);
-        yield return scene.Inspect(leaders.Count > 0 ? scene.Pick(leaders) : null);
     }
 
     /// <summary>Two candidates that do not hear each other ask the same voters at the same moment. At most one may win a term.</summary>
@@ -322,16 +267,6 @@ internal static partial class Situations
         yield return scene.Undo(crash);
         yield return scene.AwaitService();
         scene.MarkBuilt();
-        yield return scene.Inspect();
-    }
-
-    /// <summary>The leader's packets take longer than an election, so its entries arrive when a new term has begun.</summary>
-    private static IEnumerable<Move> DelayRequests(Scene scene)
-    {
-        var leader = scene.Leader();
-        yield return scene.Delay(2, link => link.From == leader);
-        yield return scene.AwaitLeader(scene.Up.Remove(leader), 2);
-        scene.MarkBuilt(scene.LeaderAmong(scene.Up.Remove(leader)) is not null);
         yield return scene.Inspect();
     }
 
