@@ -47,7 +47,7 @@ internal sealed record CoverageGap(NotTested Why, string Gain, IReadOnlyList<str
             {
                 Method.Rules => Count(each.Value, "rule"),
                 Method.Fuzz => Count(each.Value, "activity", "activities"),
-                _ => Count(each.Value, "kind of real-time test", "kinds of real-time test"),
+                _ => Count(each.Value, "real-time test"),
             });
         var all = parts.Append(also).OfType<string>().ToArray();
         return all is [.. [_, ..] first, var last] ? $"{string.Join(", ", first)} and {last}" : string.Concat(all);

@@ -7,9 +7,6 @@ namespace RaftTorture.Campaigns;
 /// <summary>What a validation can test in lockstep, and how long its rules will take, as far as one cluster shows.</summary>
 public sealed record Forecast
 {
-    /// <summary>The share of a budget that the rules have. The rest is for <c>target check</c> and the first real-time test.</summary>
-    private const double RuleShare = 0.6;
-
     /// <summary>Why no test can run in lockstep; null if tests can.</summary>
     public string? WhyNoLockstep { get; init; }
 
@@ -38,9 +35,10 @@ public sealed record Forecast
 
     internal IEnumerable<Activity> Activities => Activity.All.ExceptBy(Untestable, activity => activity.Id);
 
-    /// <summary>The budget in which each of the <see cref="Rules"/> gets all its tests.</summary>
-    internal double Minutes =>
-        Math.Ceiling((Seconds + (SecondsPerTest * Rules.Sum(rule => rule.Variants + rule.ExtraVariants.Length))) / RuleShare / 60);
+    /// <summary>The budget in which each of the <see cref="Rules"/> gets all its tests, before they pause for a real-time test.</summary>
+    internal double Minutes => Math.Ceiling((Seconds + (SecondsPerTest * RuleTests)) / ValidationSchedule.FirstRunShare / 60);
+
+    private int RuleTests => Rules.Sum(rule => rule.Variants + rule.ExtraVariants.Length);
 
     /// <summary>The text that <c>target check</c> and <c>validate</c> print.</summary>
     public IEnumerable<string> Lines(CampaignPlan plan) =>

@@ -39,7 +39,7 @@ public sealed class ValidationSchedule : ICaseSchedule
     private const int MaxRetriesOfRules = 2, RunsWithoutNews = 6;
 
     /// <summary>The share of the budget after which the rules pause for the first real-time test.</summary>
-    private const double FirstRunShare = 0.45;
+    internal const double FirstRunShare = 0.45;
 
     /// <summary>
     /// The share of the budget by which tests may exceed it. The search uses it to repeat its last episodes. Stopping them and writing

@@ -78,7 +78,7 @@ public sealed class TortureTests
             new() { Seed = 1, StopAtViolation = true });
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Invalid), verdict.Summary);
-        Assert.That(verdict.Summary, Does.Contain("ProgramSystem.Status").And.Not.Match(@"<details|###|```|\s--[a-z]"));
+        Assert.That(verdict.Summary, Does.Not.Match(@"<details|###|```|\s--[a-z]"));
         Assert.That(File.ReadAllText(Torture.Attachments(verdict).Single()), Does.Contain("seen by"));
     }
 

@@ -14,9 +14,7 @@ internal sealed class Lag(Conductor c, Member leader, Member behind, int count, 
     /// </summary>
     public const int FewWrites = 150, ManyWrites = 1200;
 
-    public const string Advice = "lower the snapshot threshold and retain fewer entries, or add 'operator.snapshot' to the target file";
-
-    public static readonly string NoSnapshots = $"snapshots, but {ManyWrites} writes caused none: {Advice}";
+    public static readonly string NoSnapshots = $"snapshots, but {ManyWrites} writes caused none";
 
     /// <summary>A leader may send the same entries several times in one step.</summary>
     private const int MaxCopiesInBurst = 3;

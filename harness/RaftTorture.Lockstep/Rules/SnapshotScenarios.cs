@@ -92,7 +92,7 @@ internal static class SnapshotScenarios
         if (c.Profile.SnapshotEntries is null && (evidence is not null || lag.Count == Lag.ManyWrites))
             c.Profiler.NoteSnapshotEntries(evidence is null ? 0 : lag.Count);
         RequirePrerequisite(c.Profile.SnapshotEntries != 0, Lag.NoSnapshots);
-        Require(evidence is not null, $"{lag.Count} writes caused no visible snapshot: {Lag.Advice}");
+        Require(evidence is not null, $"{lag.Count} writes caused no visible snapshot");
         c.AddToTimeline($"{behind} catches up by installing a snapshot.");
         trial.Observe(true, $"{behind} installed a snapshot ({evidence})");
 
