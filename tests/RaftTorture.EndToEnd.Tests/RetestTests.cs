@@ -19,7 +19,7 @@ public class RetestTests : SweepFixture
         // With one job the rules come first. Otherwise a real-time run beside them may find the bug, and stop their experiments.
         using var validation = TortureRun.StartValidate(system, "--budget", "20", "--stop-at-violation", "--jobs", "1", "--trend", trend);
         var (_, report, _) = await validation.EndAsync();
-        Assert.That(report, Does.Contain("kill -9 is not enough").And.Contain($"raft-torture retest {system} "));
+        Assert.That(report, Does.Contain("passes with kill -9").And.Contain($"raft-torture retest {system} "));
 
         var buggy = await RetestAsync(system, "--trend", trend);
         File.Delete(system);

@@ -103,8 +103,22 @@ public class OccurrencesTests
         Assert.That(title.Contains("a log conflict"), Is.EqualTo(trigger.HasFlag(TriggerClass.LogConflict)), title);
     }
 
+    [TestCase(TriggerClass.PowerCut, "kill -9")]
+    [TestCase(TriggerClass.DiskError, "a power cut")]
+    [TestCase(TriggerClass.SnapshotInstall, "ordinary log replication")]
+    public void A_title_clears_a_weaker_event_only_in_the_test_that_passed(TriggerClass trigger, string weaker)
+    {
+        var trial = new ScriptedRun().Write("n2", "k", 1, at: 1).Diagnosed();
+        var failure = TrialFailure.AllIn(Verdict.Compose("run", [new("liveness", Validity.Invalid, "n3 is behind")]), episode: null)[0];
+        var evidence = new TriggerEvidence(trigger, IsTested: true);
+
+        var title = FindingTitle.Of(trial, failure, evidence with { PassingTests = [new(trigger, "catch-up/behind")] }, "");
+
+        Assert.That(title, Is.EqualTo($"{FindingTitle.Of(trial, failure, evidence, "")} (the same test passes with {weaker})"));
+    }
+
     [TestCase("(the trigger is not known yet)")]
-    [TestCase("(it needs a snapshot and a power cut; shrinking is not finished)", TriggerClass.PowerCut, TriggerClass.Snapshot)]
+    [TestCase("(this test needs a snapshot and a power cut; shrinking is not finished)", TriggerClass.PowerCut, TriggerClass.Snapshot)]
     public void The_title_says_what_is_known_of_the_trigger_while_shrinking_is_unfinished(
         string ending, params TriggerClass[] passesWithout)
     {

@@ -17,14 +17,14 @@ internal static class FindingTitle
 
     private const string KillIsEnough = " (kill -9 is enough)";
 
-    /// <summary>Such as "Acknowledged write lost after a power cut (kill -9 is not enough)".</summary>
+    /// <summary>Such as "Acknowledged write lost after a power cut (the same test passes with kill -9)".</summary>
     /// <param name="otherwise">Says where it was seen, for a failure whose trigger is not tested.</param>
     public static string Of(RunRecord trial, TrialFailure failure, TriggerEvidence? trigger, string otherwise)
     {
         var circumstances = trigger is not { IsTested: true } ? otherwise
             : trigger.Classes == TriggerClass.None ? " without any fault"
             : failure.Crash is { IsAtStart: true } && trigger.Classes.HasFlag(TriggerClass.Restart) ? BeforeFailedRestart(trigger.Classes)
-            : $" after {trigger.Classes.Words()}{WhatIsNotEnough(trigger)}";
+            : $" after {trigger.Classes.Words()}{WhatPasses(trigger)}";
         if (failure.Part is not { } part)
             return LoggedError.Describe(failure.Crash!, circumstances: circumstances).TrimEnd('.');
 
@@ -45,7 +45,7 @@ internal static class FindingTitle
     {
         { IsTested: false } => "",
         { Classes: TriggerClass.Restart } => KillIsEnough,
-        _ => $" (it needs {trigger.Classes.Words()}; kill -9 is not enough)",
+        _ => $" (with {trigger.Classes.Words()}; the same test passes with kill -9)",
     };
 
     /// <param name="part">An invalid part of a verdict that is not a crash.</param>
@@ -71,9 +71,10 @@ internal static class FindingTitle
     private static string BeforeFailedRestart(TriggerClass trigger) =>
         (trigger == TriggerClass.Restart ? "" : $" after {(trigger & ~TriggerClass.Restart).Words()}") + KillIsEnough;
 
-    private static string WhatIsNotEnough(TriggerEvidence trigger) =>
+    /// <summary>Speaks only of the test that was run, because the weaker event may cause the failure at another step.</summary>
+    private static string WhatPasses(TriggerEvidence trigger) =>
         trigger.PassingTests.Select(test => test.Without.WeakerWords()).OfType<string>().FirstOrDefault() is { } weaker
-            ? $" ({weaker} is not enough)"
+            ? $" (the same test passes with {weaker})"
             : "";
 
     private static string Capitalized(string text) => $"{char.ToUpperInvariant(text[0])}{text[1..]}";

@@ -54,7 +54,8 @@ public static class Occurrences
     internal static Occurrence FromEpisodes(RunRecord trial, TrialFailure failure, TriggerEvidence trigger, Occurrence place)
     {
         var needed = trigger.PassingTests.Aggregate(TriggerClass.None, (all, test) => all | test.Without);
-        var soFar = needed == TriggerClass.None ? "the trigger is not known yet" : $"it needs {needed.Words()}; shrinking is not finished";
+        var soFar = needed == TriggerClass.None ? "the trigger is not known yet"
+            : $"this test needs {needed.Words()}; shrinking is not finished";
         var title = FindingTitle.Of(trial, failure, trigger, $" ({soFar})");
         return InTrial(trial, failure with { Id = place.Id }, title, place) with { Trigger = trigger };
     }

@@ -1,5 +1,5 @@
 id: no-restart-panic-log-not-found-in-raft-newraft
-title: "A node failed to restart in raft.NewRaft after a leader change and a disk error (a power cut is not enough): panic: log not found"
+title: "A node failed to restart in raft.NewRaft after a leader change and a disk error (the same test passes with a power cut): panic: log not found"
 trigger: [leader-change, disk-error]
 episodes:
 - "read/new-leader: disk-error at disk 3"

@@ -1,5 +1,5 @@
 id: stuck-leader-after-membership-change-and-disk-error
-title: "Leader stops accepting writes after a membership change and a disk error (a power cut is not enough)"
+title: "Leader stops accepting writes after a membership change and a disk error (the same test passes with a power cut)"
 episodes:
 - "members/remove-fourth: disk-error at disk 2"
 steps:

@@ -1,5 +1,5 @@
 id: wrong-data-after-power-cut
-title: "Acknowledged write missing on a node after a power cut (kill -9 is not enough)"
+title: "Acknowledged write missing on a node after a power cut (the same test passes with kill -9)"
 episodes:
 - "recovery/killed: power-cut at end"
 snapshot-threshold: 100

@@ -1,5 +1,5 @@
 id: durable-vote
-title: "A node forgot its vote after a restart (it needs a disk error; kill -9 is not enough)"
+title: "A node forgot its vote after a restart (with a disk error; the same test passes with kill -9)"
 trigger: [disk-error]
 rule: durable-vote
 trial: 1

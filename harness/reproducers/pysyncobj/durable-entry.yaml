@@ -1,5 +1,5 @@
 id: durable-entry
-title: "A write was acknowledged before it was durable (it needs a power cut; kill -9 is not enough)"
+title: "A write was acknowledged before it was durable (with a power cut; the same test passes with kill -9)"
 trigger: [power-cut]
 rule: durable-entry
 trial: 0
