@@ -53,7 +53,11 @@ internal static class ClusterActions
                 c.AssumeLeader(FindLeader(c, write.Node));
             for (var tick = 0; tick < c.Profile.Ticks(2 * LongestTimeout) && (tick == 0 || !HaveCaughtUp()); tick++)
             {
-                deadline.Tick(c.All, () => Straggler() ?? "no node remained the leader");
+                // Followers may apply their entries late, so waiting for them under a leader is no stall.
+                if (tick > 0 && Leader() is not null)
+                    c.Elapse(c.All, (double)c.Profile.TickNs / c.Profile.ElectionNs);
+                else
+                    deadline.Tick(c.All, () => Straggler() ?? "no node remained the leader");
                 c.Deliver(c.All);
             }
 
