@@ -35,7 +35,7 @@ public sealed class ActivityTests
     private static readonly string[] Settings =
     [
         "lag=1", "tail=1", "entries=1", "swap=1", "terms=1", "ahead=1", "values=100", "buffer=4096", "mib=1", "step=1", "clients=1",
-        "leader=led", "second=led", "third=led", "crash=kill",
+        "tail-values=100", "failures=1", "leader=led", "second=led", "third=led", "crash=kill",
     ];
 
     private static IEnumerable<TestCaseData> Released =>

@@ -31,7 +31,7 @@ internal sealed class EpisodeOrderTests
         Assert.That(
             from each in given
             let first = each.Faults[0]
-            select (each.Activity, first.Kind.ClassAt(first.Target!), first.Target!.Class),
+            select (each.Activity, $"{each.Start}", first.Kind.ClassAt(first.Target!), first.Target!.Class),
             Is.Unique);
         Assert.That(given.Average(episode => episode.Faults.Length), Is.GreaterThan(2));
     }
@@ -136,7 +136,11 @@ internal sealed class EpisodeOrderTests
         Assert.That(Pairs(tried: first), Is.Not.Empty.And.None.AnyOf(first));
 
         static string[] Pairs(string[] tried) =>
-            [.. Give("catch-up", 30, tried).Where(each => each.HasTargets).Select(each => $"{each.Activity}: {each.Faults[0]}")];
+        [
+            .. from each in Give("catch-up", 30, tried)
+               where each is { HasTargets: true, Start.HasDefaultData: true }
+               select $"{each.Activity}: {each.Faults[0]}",
+        ];
     }
 
     [Test]

@@ -191,6 +191,14 @@ internal sealed class EpisodeTableTests
     }
 
     [Test]
+    public void Followers_that_apply_their_entries_late_pass([Values("catch-up/behind", "failover/idle")] string episode)
+    {
+        var (verdict, trial, _) = RunEpisodes(Plain with { HasColdFollowers = true }, episode);
+
+        Assert.That((verdict.Validity, trial.Conductor.Profile.AppliedLags), Is.EqualTo((Validity.Valid, true)), verdict.Summary);
+    }
+
+    [Test]
     public void A_setup_waits_for_a_follower_that_turns_to_a_new_leader_on_its_own_timer()
     {
         var (verdict, _, _) = RunEpisodes(Plain with { PullsAfterMs = 50 }, "catch-up/deposed", Plain);

@@ -30,7 +30,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     private readonly Dictionary<(string Peer, Term Term), int> _failedCalls = [];
     private readonly List<(Request Read, Request Earlier)> _joinedReads = [];
     private int _droppedProposals;
-    private bool _hasLostConnectionInFsync;
+    private bool _hasLostConnectionInFsync, _awaitsReadIndex;
     private LinkHealth _links = new(members.Length);
     private LogIndex _electedAt;
     private bool _mayCampaign;
@@ -81,6 +81,9 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     private bool QueuesWrites => system.AppendsOneWriteAtATime && Leads && Replica.CommitIndex < Replica.LastIndex;
 
+    private IEnumerable<Request> UncommittedWrites =>
+        _asked.Values.Select(each => each.Request).Where(each => each.Operation.F == Functions.Write);
+
     private bool IsWaiting => HasLostPower && NowMs - _startedMs < system.WaitsAfterPowerCutMs;
 
     private long QuietUntilMs { get; set; }
@@ -94,6 +97,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             || (system.ElectsItselfAfterPowerCut && HasLostPower && Replica.Role == Role.Candidate),
         system.TermGaugeMs > 0 ? _term : Replica.Term.Value,
         !system.ReportsApplied ? null
+        : system.HasColdFollowers && !Leads ? Replica.SnapshotIndex.Value
         : system.ReportsLogLength ? Replica.LastIndex.Value
         : system.ApplyEveryMs > 0 ? _applied
         : system.AppliedDipsAtVote && _wasAskedToVote ? Replica.AppliedIndex.Value - 1
@@ -170,7 +174,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             _disk.Kill();
         foreach (var request in _asked.Values.Select(each => each.Request).Concat(_unapplied.Select(each => each.Request)))
             cluster.Complete(request, new Completion.Unknown("connection reset"));
-        State.Restart(_asked.Values.Select(each => each.Request).Where(each => each.Operation.F == Functions.Write));
+        State.Restart(UncommittedWrites);
         _forwarded.ForEach(each => cluster.Complete(each.Write, new Completion.Unknown("connection reset")));
         _forwarded.Clear();
         _busyInTerm = null;
@@ -192,6 +196,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             State.Tick();
         _renewedMs = system.RenewsToken && !HasExpiredToken ? NowMs : _renewedMs;
         _stalledMs = _isHanging ? _stalledMs + (ns / 1_000_000) : 0;
+        if (system.GivesUpFsync is var (role, ms) && _stalledMs > ms && Replica.Role == role)
+            AcknowledgeUnsynced();
         if (_stalledMs > system.ExitsAfterDiskStallMs || (IsUp && system.ExitsWhenRemoved && cluster.Leader?.Members?.Has(Name) is false))
             Exit();
         do
@@ -238,7 +244,12 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     public void Receive(Message message, Incarnation sender)
     {
+        if (system.CrashesAtLateMessage?.Invoke(Replica, message) is true)
+            throw new Simulation.Nodes.NodeCrashException(id, new InvalidOperationException($"unexpected {message}"));
+        if (system.StaleCacheBytes is { } bytes && Leads && message.Term > Replica.Term)
+            ApplyFromCache(bytes);
         _failedPeers.Remove($"{message.From}");
+        _awaitsReadIndex = false;
         if (message is Message.AppendEntries or Message.InstallSnapshot && message.Term >= Replica.Term)
             _links.HearLeader(NowMs);
         _electedAt = Leads ? _electedAt : Replica.LastIndex;
@@ -258,6 +269,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
                 || (request.IsPreVote == system.HasPreVotes && !request.IsTransfer && Leads && system.LeaderRefusesCandidates));
         if (message.GetType() == system.CountsOld && message.Term < Replica.Term)
             message = message with { Term = Replica.Term };
+        if (system.CountsOldPreVotes && message is Message.VoteReply { IsPreVote: true } preVote && preVote.Term < Replica.Term)
+            message = preVote with { IsPreVote = false, Term = Replica.Term };
         if (message is Message.AppendReply reply && system.CountsOld is not null)
             message = reply with { MatchIndex = LogIndex.Min(reply.MatchIndex, Replica.LastIndex) };
         isRefused |= system.IgnoresSnapshotWithinLog && message is Message.InstallSnapshot sent && sent.Snapshot.Index <= Replica.LastIndex;
@@ -429,6 +442,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     void IOutbox.Send(Message message)
     {
+        _awaitsReadIndex |= message is Message.ReadIndexRequest;
         if (message is Message.RequestVote { IsPreVote: true } && _startedMs == 0)
             QuietUntilMs = NowMs + system.QuietAfterTimeoutMs;
         if (message is Message.VoteReply { IsGranted: true })
@@ -506,16 +520,33 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         }
 
         var openRead = _asked.Values.Select(each => each.Request).FirstOrDefault(each => each is { IsOpen: true, IsWrite: false });
-        if (!system.SharesReadRounds || request.IsWrite || openRead is null)
+        if (system.SharesReadRounds != Replica.Role || request.IsWrite || openRead is null || !(Leads || _awaitsReadIndex))
             return system.HoldsRequestsAsFollower && !Leads;
         _joinedReads.Add((request, openRead));
         return true;
     }
 
+    private void AcknowledgeUnsynced()
+    {
+        if (!Leads && Replica.Leader is { } leader)
+            cluster.Transmit(this, Acknowledge(leader, Replica.Term, readRound: 0));
+        foreach (var write in UncommittedWrites)
+            cluster.Complete(write, new Completion.Ok(write.Operation.Value));
+    }
+
+    private void ApplyFromCache(int cacheBytes)
+    {
+        if (UncommittedWrites.Sum(write => $"{write.Operation.Value}".Length) > cacheBytes)
+            State.Apply(UncommittedWrites);
+    }
+
     private Message.AppendReply? FindEarlyAcknowledgement(Message message) =>
         system.AcknowledgesResentEntries && _isHanging && _hasLostConnectionInFsync && message is Message.AppendEntries sent
-            ? new(true, Replica.LastIndex, default, sent.ReadRound) { From = id, To = sent.From, Term = sent.Term }
+            ? Acknowledge(sent.From, sent.Term, sent.ReadRound)
             : null;
+
+    private Message.AppendReply Acknowledge(NodeId leader, Term term, long readRound) =>
+        new(true, Replica.LastIndex, default, readRound) { From = id, To = leader, Term = term };
 
     private Message.VoteReply? FindEarlierVote(Message message) =>
         message is Message.RequestVote { IsPreVote: false } && message.Term == Replica.Term

@@ -511,8 +511,25 @@ internal sealed record MemorySystem(string Name)
     /// <summary>A bug: during an fsync, a follower acknowledges the entries in its memory if a new connection asks.</summary>
     public bool AcknowledgesResentEntries { get; init; }
 
-    /// <summary>A bug: a read that arrives while another is open succeeds with that one.</summary>
-    public bool SharesReadRounds { get; init; }
+    /// <summary>A bug: a node acknowledges the entries in its memory once their fsync has stalled for this long, in this role.</summary>
+    public (Role Role, int Ms)? GivesUpFsync { get; init; }
+
+    public bool HasFollowerReads { get; init; }
+
+    /// <summary>A bug: a read that arrives while another is open succeeds with that one, at a node in this role.</summary>
+    public Role? SharesReadRounds { get; init; }
+
+    /// <summary>A bug: a deposed leader applies its replaced writes if they had more bytes than its cache of entries.</summary>
+    public int? StaleCacheBytes { get; init; }
+
+    /// <summary>A bug: a node crashes at a message for which this returns true.</summary>
+    public Func<RaftReplica, Message, bool>? CrashesAtLateMessage { get; init; }
+
+    /// <summary>A bug: a candidate takes a pre-vote from an earlier election for a vote.</summary>
+    public bool CountsOldPreVotes { get; init; }
+
+    /// <summary>Only the leader runs the state machine all the time. A follower's applied index is that of its snapshot.</summary>
+    public bool HasColdFollowers { get; init; }
 
     /// <summary>A bug: after this many lost connections to a peer in one term, a leader sends it only heartbeats.</summary>
     public int? MaxFailedCalls { get; init; }
@@ -556,6 +573,7 @@ internal sealed record MemorySystem(string Name)
         PreVote = HasPreVotes,
         CheckQuorum = StepsDown,
         ReadMode = HasLease ? ReadMode.Lease : ReadMode.ReadIndex,
+        FollowerReads = HasFollowerReads,
         SnapshotThreshold = SnapshotThreshold,
         EntriesKept = EntriesKept,
     };

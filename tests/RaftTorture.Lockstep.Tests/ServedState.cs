@@ -35,7 +35,13 @@ internal sealed class ServedState(StateDamage damage, Func<string, string?> appl
     public void Restart(IEnumerable<Request> uncommitted)
     {
         _wrong.Clear();
-        foreach (var write in uncommitted.Where(_ => damage == StateDamage.AppliesUncommitted))
+        if (damage == StateDamage.AppliesUncommitted)
+            Apply(uncommitted);
+    }
+
+    public void Apply(IEnumerable<Request> uncommitted)
+    {
+        foreach (var write in uncommitted)
             _wrong[write.Operation.Key] = $"{write.Operation.Value}";
     }
 

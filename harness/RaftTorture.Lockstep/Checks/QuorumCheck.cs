@@ -44,6 +44,17 @@ internal sealed class QuorumCheck(Conductor c) : IClusterCheck
         _ => c.RunsEpisodes && !c.Profile.IsNeverWhole && c.All.All(node => node.BeganAsVoter),
     };
 
+    /// <summary>Requires that a leader is not alone in its term. Old messages may have made it seem to have heard from a majority.</summary>
+    /// <exception cref="FindingException">No other node can have voted for it.</exception>
+    public static void RequireVoter(Conductor c, Member node)
+    {
+        var areTermsCurrent = c is { Profile.HasTerms: true, Abilities: { ChecksOneLeader: true, ReportsFollowerTerms: true } };
+        if (!IsOn(c) || !areTermsCurrent || !node.Leads || c.All.Any(each => each.WasReplaced))
+            return;
+        if (c.Others(node).All(other => c.Cluster.AskRole(other.Name)?.Term is > 0 and var term && term < node.Term))
+            throw new FindingException(MinorityLeader, $"{node} leads term {node.Term}, but all other nodes report an earlier term");
+    }
+
     public void Observe(ClusterEvent clusterEvent)
     {
         switch (clusterEvent)

@@ -6,6 +6,9 @@ namespace RaftTorture.Lockstep;
 /// <remarks>A node whose disk has failed may exit or stop working, so the caller must restart it before the final checks.</remarks>
 internal sealed class NodeDisks(Conductor c)
 {
+    /// <summary>Systems wait up to a minute for their disks, and a stall must be longer to outlast that.</summary>
+    private const long LongStallNs = 65_000 * SystemProfile.MsNs;
+
     private readonly List<Member> _stalled = [];
 
     /// <summary>Blocks a node's fsyncs until <see cref="ResumeFsyncs"/>, or until it restarts.</summary>
@@ -20,6 +23,31 @@ internal sealed class NodeDisks(Conductor c)
 
     /// <summary>Whether <see cref="StallFsyncs"/> is in effect.</summary>
     public bool IsStalled(Member node) => _stalled.Contains(node);
+
+    /// <summary>Advances the clock of a node whose disk call is blocked, until all its timeouts have passed or it has exited.</summary>
+    /// <remarks>
+    /// Another node's clock advances only if it leads and gets replies. It then sends the heartbeats that keep the node from campaigning,
+    /// and does not give up on the node before the node gives up on its disk.
+    /// </remarks>
+    /// <param name="connected">The nodes whose traffic is delivered, including this one.</param>
+    public void OutlastTimeouts(Member node, Member[] connected, Func<bool> until)
+    {
+        var (electionNs, ns, hasReplied) = (c.Profile.ElectionNs, 0L, true);
+        var leader = Array.Find(connected, each => each != node && each.Leads);
+        c.Awaited = $"the timeouts of {node} to pass";
+        while (ns < Math.Max(LongStallNs, 30 * electionNs) && !node.HasDiskFailed && !until())
+        {
+            if (leader is not null && hasReplied)
+                c.Drive(leader, [], () => c.Network.Waiting([leader], [node]).Length > 0, elections: 0.3);
+            var received = leader?.CountFrom(node);
+            var stepNs = ns < 10 * electionNs ? electionNs / 3 : ns / 4;
+            c.Tick(node, stepNs);
+            c.Deliver(connected, until);
+            (ns, hasReplied) = (ns + stepNs, received?.Invoke() > 0);
+        }
+
+        c.AddToTimeline($"{ns / 1e9:0.0} s pass for {node} while its disk is stalled.");
+    }
 
     /// <summary>Unblocks the fsyncs of all nodes, and restarts the nodes that exited during the stall.</summary>
     public void ResumeFsyncs()

@@ -139,10 +139,11 @@ internal sealed class PeerNetwork(Conductor c)
     }
 
     /// <summary>Parks the bursts on a link, and closes their connections at the sender. Its new connections overtake them.</summary>
-    public Burst[] ParkAndCut(Member sender, Member receiver)
+    /// <param name="trickles">Whether to <see cref="Trickle"/> them, so that the receiver keeps waiting for them.</param>
+    public Burst[] ParkAndCut(Member sender, Member receiver, bool trickles = false)
     {
         var bursts = Park(sender, receiver);
-        _trickling.RemoveAll(bursts.Contains);
+        _trickling.RemoveAll(burst => !trickles && bursts.Contains(burst));
         foreach (var burst in bursts.DistinctBy(burst => burst.Connection))
         {
             Cut(burst, sender);
@@ -153,12 +154,13 @@ internal sealed class PeerNetwork(Conductor c)
         return bursts;
     }
 
-    /// <summary>Delivers all parked bursts.</summary>
+    /// <summary>Delivers the parked bursts.</summary>
+    /// <param name="link">Null for those of all links.</param>
     /// <returns>The bursts with data that have arrived at a receiver that still had their connection open.</returns>
-    public Burst[] Unpark()
+    public Burst[] Unpark((string From, string To)? link = null)
     {
         var arrived = new List<Burst>();
-        foreach (var burst in TakeParked())
+        foreach (var burst in TakeParked(link))
         {
             if (Release(burst, burst.Bytes) > 0)
                 arrived.Add(burst);
@@ -259,11 +261,11 @@ internal sealed class PeerNetwork(Conductor c)
 
     private bool IsFree(Burst burst) => Held.Contains(burst) && !IsParked(burst) && !c.Links.Blocks(burst);
 
-    private Burst[] TakeParked()
+    private Burst[] TakeParked((string From, string To)? link = null)
     {
-        Burst[] late = [.. Held.Where(IsParked)];
-        _parked.Clear();
-        _trickling.Clear();
+        Burst[] late = [.. Held.Where(burst => IsParked(burst) && (link is null || link == (burst.From, burst.To)))];
+        _parked.RemoveWhere(each => link is null || late.Any(burst => each == (burst.Connection, burst.From)));
+        _trickling.RemoveAll(burst => !IsParked(burst));
         return late;
     }
 

@@ -91,7 +91,8 @@ internal static class WriteActions
             c.Network.Withhold(leader, c.All);
         else
             c.Network.Lose([leader], c.All);
-        c.AddToTimeline($"{leader} receives {Describe(writes)}, which {(count == 1 ? "reaches" : "reach")} no other node.");
+        var size = bytes > 0 ? $" with {c.Clients.ValueBytes(bytes):N0}-byte values" : "";
+        c.AddToTimeline($"{leader} receives {Describe(writes)}{size}, which {(count == 1 ? "reaches" : "reach")} no other node.");
         var isRefused = writes.All(write => write.Completion is Completion.Fail);
         Require(!isRefused, $"{leader} refused a write{(bytes > 0 ? $" of {bytes} bytes" : "")}{ErrorOf(writes[0])}");
         c.Clients.Abandon(clientsWait ? [] : writes);

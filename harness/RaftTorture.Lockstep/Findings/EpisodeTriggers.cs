@@ -64,7 +64,7 @@ internal static class EpisodeTriggers
 
     private static TriggerClass OfSetting(string name, string value) => name switch
     {
-        "values" or "buffer" => LargeWrites,
+        "values" or "buffer" or StartingState.TailValues => LargeWrites,
         "lag" or "tail" => int.Parse(value, System.Globalization.CultureInfo.InvariantCulture) > FewEntries ? LargeWrites : None,
         "terms" or "ahead" => LeaderChange,
         _ => EarlierEvent.All.Where(each => value.Split('+').Contains(each.Name)).Aggregate(None, (all, each) => all | each.Trigger),

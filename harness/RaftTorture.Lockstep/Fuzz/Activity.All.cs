@@ -71,6 +71,7 @@ public sealed partial record Activity
         {
             Script = run => LogActivities.CatchUp(run, Chains.Count),
             Kind = CatchUp, Settings = OfCatchUp | Tail, HasConflict = true,
+            Boundaries = (start, _) => [start.With("values", "12000").With(StartingState.TailValues, "12000")],
         },
         new("recovery", "first-start", TriggerClass.None, "A member of the initial cluster starts for the first time.")
         {
@@ -110,6 +111,7 @@ public sealed partial record Activity
         {
             Script = LeaderActivities.ElectWithLongerLog,
             Prerequisites = Terms, Settings = Usual | Tail, IsElection = true, HasConflict = true,
+            Boundaries = (start, _) => [start.With(StartingState.TailValues, "60000")],
         },
         new("failover", "unsent", LeaderChange, "A leader with pending reads and writes learns of its successor, which lacks those writes.")
         {
@@ -202,7 +204,7 @@ public sealed partial record Activity
         new("uptime", "follower-down", LongUptime | PowerCut, "A cluster ages by a day while a follower is down.")
         {
             Script = run => new Uptime(run).AgeWithoutFollower(),
-            Kind = Scale, Prerequisites = Tracer, Settings = Basic | Step,
+            Kind = Scale, Prerequisites = Tracer, Settings = Basic | Step | Failures,
         },
         new("uptime", "overflow", LongUptime | PowerCut, "A cluster ages by 51 days.")
         {
@@ -210,7 +212,7 @@ public sealed partial record Activity
         },
         new("uptime", "elections", LeaderChange, "The leader changes many times.")
         {
-            Script = run => new Uptime(run).RepeatElections(), Kind = Scale, Prerequisites = Tracer, Settings = Basic,
+            Script = run => new Uptime(run).RepeatElections(), Kind = Scale, Prerequisites = Tracer, Settings = Basic | Failures,
         },
         new("large-state", "snapshot", Large | SnapshotInstall | PowerCut, "A follower installs a snapshot of 10 MiB, and restarts.")
         {

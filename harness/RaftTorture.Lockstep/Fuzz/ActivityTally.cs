@@ -124,7 +124,8 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
         {
             CountsSteps = true,
             Start = activity.TestsScale && !NeedsSmallSteps
-                ? StartingState.Default.With(StartingState.Step, $"{Uptime.SearchStepSeconds}").For(activity)
+                ? StartingState.Default.With(StartingState.Step, $"{Uptime.SearchStepSeconds}")
+                    .With(StartingState.Failures, $"{RepeatedFailures.SearchCount}").For(activity)
                 : _countings + Failures < 2 ? StartingState.WithClients(activity) : StartingState.Default,
         };
 

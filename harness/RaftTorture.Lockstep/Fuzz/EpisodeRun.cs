@@ -128,6 +128,9 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     /// <summary>Whether the cluster has failed after large jumps of its clocks, so that a search must try small ones.</summary>
     public bool NeedsSmallSteps { get; set; }
 
+    /// <summary>How many <see cref="RepeatedFailures"/> a search had time for; null if it had time for all.</summary>
+    public int? FailuresInTime { get; set; }
+
     public bool IsDisturbed => _confirmations.Count > 0;
 
     /// <summary>

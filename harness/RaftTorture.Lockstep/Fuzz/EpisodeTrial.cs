@@ -52,12 +52,10 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
     public override string? WhyUntestable() => _episodes.All(each => WhyUntestable(each) is not null) ? WhyUntestable(_episodes[0]) : null;
 
     /// <summary>Replaces each episode that has begun with the faults that it really injected.</summary>
-    /// <remarks>A test of scale that has failed before its restart is recorded without one, because each replay of it is slow.</remarks>
     public ImmutableArray<Episode> AsRun(ImmutableArray<Episode> given) =>
     [
         .. given.Select((episode, n) => planned is null ? episode
-            : episode.Activity.TestsScale && HasFinding && Conductor.Processes.Crashes == TriggerClass.None
-                ? (episode with { Start = episode.Start.WithWorstCrash(CrashLimit.None) }).Normalize()
+            : episode.Activity.TestsScale ? AsFarAsRun(episode)
             : !episode.HasTargets ? episode
             : Outcomes.ElementAtOrDefault(n)?.Episode ?? (ReferenceEquals(_last?.Episode, episode) ? _last.AsRun : episode)),
     ];
@@ -86,6 +84,16 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
         Situation = Outcomes.Find(outcome => outcome.WhyNot is not null) is not { WhyNot: { } why } first
             ? new(IsSetUp: true, Outcomes.LastOrDefault()?.Summary ?? "every fault triggered, and the final checks passed")
             : first.LacksPrerequisite ? Untestable(why) : NotSetUp(why);
+    }
+
+    /// <summary>Leaves out the failures and the restart that a test of scale has not reached, because each replay of it is slow.</summary>
+    private Episode AsFarAsRun(Episode episode)
+    {
+        if (_last?.FailuresInTime is { } count)
+            episode = episode with { Start = episode.Start.With(StartingState.Failures, $"{count}") };
+        return HasFinding && Conductor.Processes.Crashes == TriggerClass.None
+            ? (episode with { Start = episode.Start.WithWorstCrash(CrashLimit.None) }).Normalize()
+            : episode;
     }
 
     /// <returns>The outcome, and whether another episode can follow on this cluster.</returns>

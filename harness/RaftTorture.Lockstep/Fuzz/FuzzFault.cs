@@ -14,7 +14,8 @@ namespace RaftTorture.Lockstep.Fuzz;
 public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger, string Class)
 {
     internal const string CrashClass = "crash", PartialWriteClass = "partial-write", DiskErrorClass = "disk-error", StallClass = "stall",
-        LossClass = "message-loss", LeaderClass = "leader-change", CompactionClass = "compaction", OperationClass = "concurrent-operation";
+        LossClass = "message-loss", LeaderClass = "leader-change", CompactionClass = "compaction", OperationClass = "concurrent-operation",
+        LateClass = "late-message";
 
     /// <summary>All faults. <see cref="EpisodeRun"/> defines the node, the peer and the bystander that they hit.</summary>
     public static ImmutableArray<FuzzFault> All { get; } =
@@ -109,6 +110,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
             Inject = LastingFaults.Silence, Lasts = true, BreaksLargeMessages = true,
         },
         new("hang", Disk | Move, StalledFsync, StallClass) { Inject = run => LastingFaults.Hang(run, run.Node), Lasts = true },
+        new("long-hang", Disk, StalledFsync, StallClass) { Inject = LastingFaults.HangLong, Lasts = true },
         new("peer-hang", Message, StalledFsync, StallClass) { Inject = run => LastingFaults.Hang(run, run.Peer), Lasts = true },
 
         // With these faults, a whole second activity runs while the step is held.
@@ -132,13 +134,14 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         {
             Inject = OverlappingFaults.KeepWriting, NeedsLeader = true, CoversLaterSteps = true,
         },
+        new("late", Message, NetworkFault, LateClass) { Inject = run => new LateMessages(run).Inject(), ComesLast = true },
     ];
 
     internal bool Restarts => (Trigger & Triggers.Crashes) != None;
 
     /// <summary>How it can repair the damage that an earlier fault has done to the node.</summary>
     internal Cure Cure => MinNodes > Episode.NodeCount ? Cure.None
-        : (Trigger & (SnapshotInstall | MembershipChange)) != None ? Cure.NewState
+        : (Trigger & (SnapshotInstall | MembershipChange)) != None || Class == LateClass ? Cure.NewState
         : Class == LeaderClass || RaisesTerm ? Cure.NewTerm
         : Restarts ? Cure.Restart
         : Cure.None;
@@ -214,6 +217,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
     /// <summary>Whether a search tries it in an activity. Membership changes have starting states of their own for a bystander.</summary>
     internal bool Suits(Activity activity) => activity.IsWalk ? Steps.HasFlag(Move)
         : activity.IsRecovery ? Restarts && Steps.HasFlag(Disk) && !HitsAll // Only a restart completes a start that was interrupted.
+        : Class == LateClass ? LateMessages.HasNext(activity)
         : !(NeedsLeader && activity.IsElection)
         && (activity.Command != Commands.Remove || (MinNodes <= activity.MinNodes && (Command != Commands.Remove || MinNodes > 3)));
 

@@ -47,6 +47,14 @@ internal static class LastingFaults
         return () => node.StalledCalls > before;
     }
 
+    /// <summary>Stalls the disk call that the node is about to make, and lets all its timeouts pass.</summary>
+    public static FaultConfirmation HangLong(EpisodeRun run)
+    {
+        var hasStalled = Hang(run, run.Node);
+        run.Conductor.Disks.OutlastTimeouts(run.Node, run.Reachable, until: () => false);
+        return hasStalled;
+    }
+
     /// <summary>Isolates a node. Any other isolated node is reconnected first, and has had no time to catch up.</summary>
     public static FaultConfirmation Isolate(EpisodeRun run)
     {

@@ -61,7 +61,7 @@ internal static class LeaderActivities
     public static void ElectWithLongerLog(EpisodeRun run)
     {
         var (c, old, successor, voter) = run;
-        c.WriteAlone(old, run.Start.Tail);
+        LogActivities.WriteConflict(run);
         c.Elect(successor, c.Others(old, successor));
         Commit(run, successor, c.Others(old, successor));
         ElectWithout(run, successor, old, voter);
@@ -175,7 +175,8 @@ internal static class LeaderActivities
         var (c, old, successor, _) = run;
         run.RunActivity(old, successor, $"{old} hears from the others again", IsDone, until => c.Elapse(c.All, 2 * LongestTimeout, until));
 
-        bool IsDone() => !old.ClaimsToLead && run.CurrentLeader is { } leader && old.Term == leader.Term && !(old.Applied < leader.Applied);
+        bool IsDone() => !old.ClaimsToLead && run.CurrentLeader is { } leader && old.Term == leader.Term
+            && !(c.Profile.IsAppliedComparable && old.Applied < leader.Applied);
     }
 
     /// <summary>Isolates the leader. The others are a majority, so they must elect a new one and accept a write.</summary>

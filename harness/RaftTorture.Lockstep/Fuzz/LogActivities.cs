@@ -153,13 +153,23 @@ internal static class LogActivities
         return command is null || isTaken;
     }
 
+    /// <summary>Gives the leader entries that will conflict with those of its successor.</summary>
+    public static void WriteConflict(EpisodeRun run)
+    {
+        var large = run.Start.TailBytes > 0 ? Math.Min(run.Start.Tail, Chains.Count) : 0;
+        if (run.Start.Tail > large)
+            run.Conductor.WriteAlone(run.Leader, run.Start.Tail - large);
+        if (large > 0)
+            run.LargeKeys.AddRange(run.Conductor.WriteAlone(run.Leader, large, run.Start.TailBytes).Select(write => write.Operation.Key));
+    }
+
     /// <summary>Chooses the node that falls behind. If the activity wants a conflict, that is the leader, and it is deposed.</summary>
     private static (Member Leader, Member Behind) Separate(EpisodeRun run)
     {
         var (c, leader, behind, _) = run;
         if (run.Activity.HasConflict)
         {
-            c.WriteAlone(leader, run.Start.Tail);
+            WriteConflict(run);
             c.Elect(behind, c.Others(leader, behind));
             (leader, behind) = (behind, leader);
             TimeOutAlone(c, behind, run.Start.Ahead ?? 0);

@@ -19,6 +19,12 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     /// <summary>The setting for the size of each jump of the clocks in <see cref="Uptime"/>.</summary>
     public const string Step = "step";
 
+    /// <summary>The setting for the number of <see cref="RepeatedFailures"/>.</summary>
+    public const string Failures = "failures";
+
+    /// <summary>The setting for <see cref="TailBytes"/>.</summary>
+    public const string TailValues = "tail-values";
+
     public const int MaxEntries = 2000;
 
     private const int DefaultTail = 5, DefaultMib = 10;
@@ -58,6 +64,10 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
         new(Load, ActivitySettings.ClientLoad, Min: 1, MaxRandom: 0, Max: 20,
             "Rounds of reads and writes at the leader and at a follower: one at the start, then one after every six messages. "
             + "The search uses 2."),
+        new(TailValues, ActivitySettings.Tail, Min: 100, MaxRandom: Clients.TearingBytes, Max: 60_000,
+            "The size in bytes of the last eight conflicting values."),
+        new(Failures, ActivitySettings.Failures, Min: 1, MaxRandom: 0, Max: 100_000,
+            "The number of failed calls or writes. Default: 300 calls, or 600 writes (32 with a client program)."),
     ];
 
     /// <summary>
@@ -67,6 +77,11 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
 
     /// <summary>The number of entries that only a deposed leader has.</summary>
     public int Tail => Number("tail") ?? DefaultTail;
+
+    /// <summary>The size of the last values among them; 0 for short ones.</summary>
+    public int TailBytes => Number(TailValues) ?? 0;
+
+    public int? FailureCount => Number(Failures);
 
     public bool HasTail => Number("tail") is not null;
 
@@ -96,7 +111,7 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     public int ClientRounds => Number(Load) ?? 0;
 
     /// <summary>Whether logs, values and nodes are as in the default start of the activity.</summary>
-    public bool HasDefaultData => Settings.All(each => each.Name is Load or Swap or Step);
+    public bool HasDefaultData => Settings.All(each => each.Name is Load or Swap or Step or Failures);
 
     public CrashLimit WorstCrash => Text(Crash) is { } limit ? (CrashLimit)Array.IndexOf(CrashLimits, limit) : CrashLimit.Any;
 
@@ -211,6 +226,7 @@ internal enum ActivitySettings
     /// <summary>A recovery must not have it: it has its own write in flight, and further ones would hide its loss.</summary>
     ClientLoad = 1 << 10,
     EarlierEvents = 1 << 11,
+    Failures = 1 << 12,
 
     Basic = Swap | EarlierEvents,
     Usual = Basic | Lag | Values | Buffers | ClientLoad,

@@ -57,6 +57,12 @@ internal static class ClientScenarios
     public static void DeposedRead(RuleTrial trial)
     {
         var (c, old, successor, voter) = trial;
+        if (trial.Extra == ExtraVariant.OpenFollowerRead)
+        {
+            OverlapReadsAtFollower(trial);
+            return;
+        }
+
         var hasOpenRead = trial.Extra == ExtraVariant.OpenRead;
         var (isPause, hasLateReplies) = hasOpenRead ? (true, true) : trial.Variant((true, false), (false, false), (true, true));
         var hasLease = ReadAsLeader(trial, [successor, voter]);
@@ -213,6 +219,42 @@ internal static class ClientScenarios
         AwaitAnswer(trial, read, [], $" It then receives the delayed message of {voter}, and the delayed reply of {successor}.");
 
         bool HasMessage(Member from, Member to) => c.Network.Waiting([from], [to]).Any(burst => burst.HasMessage);
+    }
+
+    /// <summary>
+    /// The leader's reply to a follower's read is delayed until the key has been written, and the follower has another read of it. If the
+    /// second read shares the reply to the first, it misses that write.
+    /// </summary>
+    /// <remarks>No leader is deposed, so a failure is not blamed on the rule.</remarks>
+    private static void OverlapReadsAtFollower(RuleTrial trial)
+    {
+        const string prerequisite = "followers that ask the leader before they answer a read";
+        var (c, leader, follower, third) = trial;
+        var control = c.Clients.Read(follower, UnreadKey); // It also opens the connection that reads use.
+        c.Elapse(c.All, SystemProfile.LongestTimeout, () => !control.IsOpen);
+        RequirePrerequisite(control.IsOk, prerequisite);
+        c.EqualizeLogs(leader);
+
+        var key = c.Clients.NewKey(isReadBack: true);
+        var first = c.Clients.Read(follower, key);
+        c.Drive(follower, [], () => !first.IsOpen || c.Network.Waiting([follower], [leader]).Length > 0, elections: 0.1);
+        RequirePrerequisite(first.IsOpen, prerequisite);
+        c.Network.Release(c.Network.Waiting([follower], [leader]));
+        c.Drive(leader, [third], () => false, elections: 0.2);
+        var reply = c.Network.Waiting([leader], [follower]);
+        c.AddToTimeline($"{follower} receives a read of {key}, and asks {leader}. The reply is delayed.");
+
+        var write = c.Clients.Write(leader, key);
+        c.Drive(leader, [third], () => !write.IsOpen);
+        Require(write.IsOk, $"{leader} did not commit a write with {third}{ErrorOf(write)}");
+        var second = c.Clients.Read(follower, key);
+        trial.Observe(first.IsOpen, $"{follower} received a read of {key} while one from before its write was still open");
+        c.Network.Release(reply);
+        c.AwaitApplier(follower);
+        c.Elapse(c.All, SystemProfile.LongestTimeout, () => !second.IsOpen);
+        c.IsAtDecisiveStep = true;
+        c.AddToTimeline($"{leader} acknowledges a write of {key}. {follower} receives another read of it, and then the delayed reply. "
+            + $"Response: {AnswerOf(second)}.");
     }
 
     /// <summary>

@@ -21,8 +21,11 @@ internal static class LogScenarios
     public static void PreviousEntry(RuleTrial trial)
     {
         var (c, old, second, third) = trial;
-        WriteConflict(trial, old, 8);
+        var bytes = trial.Extra == ExtraVariant.LargeEntries ? 60 * LargeBytes : 0;
+        WriteConflict(trial, old, 8, bytes);
         c.Elect(second, third);
+        if (bytes > 0)
+            c.CommitMany(second, [third], 8, bytes);
         c.Commit(second, [third], 2);
         c.Network.Lose([second, old], [second, old]);
         c.Elect(third, second);
@@ -228,11 +231,15 @@ internal static class LogScenarios
     public static void DurableEntry(RuleTrial trial)
     {
         var (c, leader, follower, third) = trial;
-        var isResent = trial.Extra == ExtraVariant.ResentEntry;
-        var (victim, fails) =
-            isResent ? (follower, false) : trial.Variant((follower, false), (leader, false), (follower, true), (leader, true));
+        var isResent = trial.Extra is not null;
+        var (victim, fails) = trial.Extra switch
+        {
+            null => trial.Variant((follower, false), (leader, false), (follower, true), (leader, true)),
+            ExtraVariant.LongLeaderStall => (leader, false),
+            _ => (follower, false),
+        };
         var other = victim == leader ? follower : leader;
-        if (isResent && !IsAcknowledgedWhenResent(trial))
+        if (isResent && !IsCommittedDuringStall(trial, victim))
             return;
         var mayFail = fails && trial.TakesDecisiveAction && c.Processes.CutsPower && c.Abilities.OwnsClocks;
         var isSeen = isResent || (mayFail ? WriteWhileFsyncFails(trial, victim) : WriteWhileFsyncStalls(trial, victim));
@@ -257,11 +264,11 @@ internal static class LogScenarios
     }
 
     /// <summary>Gives a leader entries that will conflict with those of its successor, unless this is the baseline.</summary>
-    internal static void WriteConflict(RuleTrial trial, Member leader, int count)
+    internal static void WriteConflict(RuleTrial trial, Member leader, int count, int bytes = 0)
     {
         if (!trial.TakesDecisiveAction)
             return;
-        var taken = trial.Conductor.WriteAlone(leader, count).Count(write => write.Completion is not Completion.Fail);
+        var taken = trial.Conductor.WriteAlone(leader, count, bytes).Count(write => write.Completion is not Completion.Fail);
         trial.Observe(taken >= Math.Min(count, 4), $"{leader} accepted {taken} writes that reached no other node");
     }
 
@@ -368,30 +375,42 @@ internal static class LogScenarios
     }
 
     /// <summary>
-    /// Stalls a follower's fsync until the leader has resent the entry. The follower has that entry in memory by then, and may take it for
-    /// durable.
+    /// Stalls an fsync until the leader has resent the entry. The victim has that entry in memory by then, and may take it for durable.
+    /// In a long stall it may also give up waiting for its disk.
     /// </summary>
-    /// <returns>Whether the write was acknowledged during the stall. Otherwise the stall has ended.</returns>
-    private static bool IsAcknowledgedWhenResent(RuleTrial trial)
+    /// <returns>Whether a client saw the write committed during the stall. Otherwise the stall has ended.</returns>
+    private static bool IsCommittedDuringStall(RuleTrial trial, Member victim)
     {
         var (c, leader, follower, _) = trial;
-        c.Disks.StallFsyncs(follower);
-        var write = WriteUntilFsync(trial, follower, Hangs);
-        RequirePrerequisite(Hangs() || write.IsOk, $"an fsync that a write waits for, but none was seen on {follower}");
+        var isLong = trial.Extra != ExtraVariant.ResentEntry;
+        c.Disks.StallFsyncs(victim);
+        var write = WriteUntilFsync(trial, victim, Hangs);
+        RequirePrerequisite(Hangs() || write.IsOk, $"an fsync that a write waits for, but none was seen on {victim}");
+        if (isLong && !write.IsOk)
+            c.Disks.OutlastTimeouts(victim, [leader, follower], () => write.IsOk);
 
         // A leader resends after a timeout, or when it has lost its connection.
         if (write.IsOpen && c.Drive(leader, [], () => c.Network.Waiting([leader], [follower]).Length > 0, elections: 0.2))
             c.Network.Lose([leader], [follower]);
         c.Drive(leader, [follower], () => !write.IsOpen || !leader.Leads, ElectionActions.RedialElections, ElectionActions.RedialElections);
-        c.AddToTimeline($"The fsync of {write.Operation.Key} on {follower} stalls while {leader} can reach only {follower}, and may "
+        c.AddToTimeline($"The fsync of {write.Operation.Key} on {victim} stalls while {leader} can reach only {follower}, and may "
             + $"resend that entry. Response: {AnswerOf(write)}.");
-        trial.Observe(isSeen: true, $"an fsync on {follower} stalled while {leader} could resend the entry (response: {AnswerOf(write)})");
+        trial.Observe(isSeen: true, $"an fsync on {victim} stalled while {leader} could resend the entry (response: {AnswerOf(write)})");
         c.Clients.Abandon(write);
-        if (!write.IsOk)
-            c.Disks.ResumeFsyncs();
-        return write.IsOk;
+        if (write.IsOk || (isLong && leader.Leads && IsRead()))
+            return true;
+        c.Disks.ResumeFsyncs();
+        return false;
 
-        bool Hangs() => c.Cluster.Nodes.HeldDiskCall(follower.Name) is not null;
+        bool Hangs() => c.Cluster.Nodes.HeldDiskCall(victim.Name) is not null;
+
+        // The write's own client may have timed out before the commit.
+        bool IsRead()
+        {
+            var read = c.TryRead(leader, [follower], write.Operation.Key);
+            c.AddToTimeline($"A client reads {write.Operation.Key} from {leader}. Response: {AnswerOf(read)}.");
+            return read.Completion is Completion.Ok ok && ok.Value == write.Operation.Value;
+        }
     }
 
     /// <summary>

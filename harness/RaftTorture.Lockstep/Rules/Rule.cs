@@ -88,10 +88,10 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("previous-entry", "AppendEntries succeeds only if the previous entry matches.", "§5.3")
         {
             Violation = "A follower's conflicting entries were not replaced correctly.",
-            Outline = "A leader's first AppendEntries starts within a follower's conflicting entries.",
+            Outline = "A leader's first AppendEntries starts within a follower's conflicting entries, which are small or large.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Trigger = TriggerClass.LogConflict,
-            Scenario = LogScenarios.PreviousEntry, DecisiveAction = "the conflicting entries",
+            Scenario = LogScenarios.PreviousEntry, DecisiveAction = "the conflicting entries", ExtraVariants = [LargeEntries],
         },
         new("late-request", "A delayed AppendEntries does not truncate the log.", "figure 2")
         {
@@ -129,7 +129,7 @@ public sealed record Rule(string Name, string Statement, string Source)
         {
             Violation = "A write was acknowledged before it was durable.",
             Outline = "An fsync on the leader or a follower stalls, and that node loses power. In more cases, the fsync fails, or "
-                + "stalls until the entry is resent.",
+                + "stalls until the entry is resent, or for over a minute.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Scenario = LogScenarios.DurableEntry, DecisiveAction = "the power cut", Prerequisites = Restarts,
             Cases =
@@ -137,7 +137,7 @@ public sealed record Rule(string Name, string Statement, string Source)
                 "a power cut of the follower", "a power cut of the leader",
                 "a failed flush of the follower", "a failed flush of the leader",
             ],
-            ExtraVariants = [ResentEntry],
+            ExtraVariants = [ResentEntry, LongFollowerStall, LongLeaderStall],
         },
         new("first-read", "A new leader serves no reads before its first commit.", "§8")
         {
@@ -149,9 +149,10 @@ public sealed record Rule(string Name, string Statement, string Source)
         {
             Violation = "A deposed leader answered a read.",
             Outline = "It receives a read after a pause, after a partition, and just before old replies arrive. Those may belong "
-                + "to an earlier read, which a follower may have retried.",
+                + "to an earlier read, which a follower may have retried. Overlapping reads also go to a follower.",
             Scenario = ClientScenarios.DeposedRead, DecisiveAction = "the read at the deposed leader",
-            Cases = ["after a pause", "after a partition", "before late replies"], ExtraVariants = [OpenRead, RetriedRead],
+            Cases = ["after a pause", "after a partition", "before late replies"],
+            ExtraVariants = [OpenRead, RetriedRead, OpenFollowerRead],
         },
         new("read-quorum", "A minority cannot confirm leadership for a read.", "thesis §6.4")
         {
@@ -344,6 +345,18 @@ internal enum ExtraVariant
 
     /// <summary>A follower retries a read that the leader has already confirmed.</summary>
     RetriedRead,
+
+    /// <summary>An earlier read is still open at a follower.</summary>
+    OpenFollowerRead,
+
+    /// <summary>The conflicting entries, and those that replace them, are larger than a cache or a buffer.</summary>
+    LargeEntries,
+
+    /// <summary>Like <see cref="ResentEntry"/>, but the stall first outlasts the follower's timeouts.</summary>
+    LongFollowerStall,
+
+    /// <summary>The same for the leader's fsync.</summary>
+    LongLeaderStall,
 }
 
 [Flags]

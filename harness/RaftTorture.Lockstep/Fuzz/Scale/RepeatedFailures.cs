@@ -4,25 +4,35 @@ using static RaftTorture.Lockstep.SystemProfile;
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>
-/// Repeats one failure hundreds of times under one leader. A window or a quota that keeps a place for each failure is then full, and a
+/// Repeats one failure very often under one leader. A window or a quota that keeps a place for each failure is then full, and a
 /// new term or a restart would empty it.
 /// </summary>
-internal static class RepeatedFailures
+internal sealed class RepeatedFailures(EpisodeRun run)
 {
-    /// <summary>Windows for unanswered messages have up to 256 places by default.</summary>
-    private const int FailedCalls = 300;
+    /// <summary>What a search asks for. It passes the usual limits up to 4,096.</summary>
+    public const int SearchCount = 4200;
+
+    /// <summary>Most windows for unanswered messages have up to 256 places.</summary>
+    private const int DefaultCalls = 300;
+
+    /// <summary>After this much real time, a search makes do with the failures so far, if they are at least the default.</summary>
+    private const long SearchLimitNs = 20_000 * MsNs;
 
     /// <summary>The leader gets a write after this many failed calls, so that it has entries to send.</summary>
     private const int CallsPerWrite = 20;
 
+    private readonly long _startNs = run.Conductor.Cluster.ElapsedNs;
+
     /// <summary>Isolates a follower, and closes each connection on which the leader calls it. It stops early at a backoff.</summary>
     /// <returns>How many seconds the outage has lasted, rounded up.</returns>
-    public static long FailCalls(Conductor c, Member leader, Member follower)
+    public long FailCalls()
     {
+        var (c, leader, follower, _) = run;
         var (rest, calls, startNs) = (c.Others(follower), 0, leader.ClockNs);
         follower.IsIsolated = true;
-        c.Awaited = $"{leader} to call {follower} {FailedCalls} times";
-        for (var lastCallNs = startNs; calls < FailedCalls && leader.Leads && leader.ClockNs - lastCallNs < c.Profile.ElectionNs;)
+        c.Awaited = $"{leader} to call {follower} again and again";
+        var lastCallNs = startNs;
+        while (WantsMore(calls, DefaultCalls) && leader.Leads && leader.ClockNs - lastCallNs < c.Profile.ElectionNs)
         {
             Burst[] lost = [.. c.Network.Held.Where(burst => burst.To == follower.Name)];
             c.Network.Lose(lost);
@@ -38,13 +48,14 @@ internal static class RepeatedFailures
         return 1 + ((leader.ClockNs - startNs) / (1000 * MsNs));
     }
 
-    /// <summary>Sends an isolated leader twice as many writes as its clients can keep open. All of them time out.</summary>
-    public static void DropProposals(Conductor c, Member leader)
+    /// <summary>Sends an isolated leader writes that all time out. By default they are twice as many as can be open.</summary>
+    public void DropProposals()
     {
-        var (count, batch) = (2 * c.Abilities.MaxOpenRequests, Math.Min(50, c.Abilities.MaxOpenRequests));
+        var (c, leader, _, _) = run;
+        var (count, batch) = (0, Math.Min(50, c.Abilities.MaxOpenRequests));
         var timeoutNs = (long)(4 * LongestTimeout * c.Profile.ElectionNs);
-        c.Awaited = $"{leader} to accept {count} writes";
-        for (var sent = 0; sent < count; sent += batch)
+        c.Awaited = $"{leader} to accept many writes";
+        for (; WantsMore(count, 2 * c.Abilities.MaxOpenRequests); count += batch)
         {
             var writes = Enumerable.Range(0, batch).Select(_ => new Operation(Functions.Write, Clients.UnreadKey, c.Clients.NewValue(0)));
             c.Clients.Abandon(c.Clients.SendAll(leader, [.. writes]));
@@ -57,5 +68,13 @@ internal static class RepeatedFailures
         c.Tick(leader, timeoutNs);
         c.IsAtDecisiveStep = true;
         c.AddToTimeline($"{leader} receives {count} writes that reach no other node, and time out.");
+    }
+
+    private bool WantsMore(int count, int defaultCount)
+    {
+        var c = run.Conductor;
+        if (c.IsSearching && count >= defaultCount && c.Cluster.ElapsedNs - _startNs > SearchLimitNs)
+            run.FailuresInTime = count;
+        return count < (run.FailuresInTime ?? run.Start.FailureCount ?? defaultCount);
     }
 }

@@ -68,7 +68,7 @@ internal sealed partial class Uptime(EpisodeRun run)
     public void AgeWithoutFollower() => Run(run.Start.StepSeconds, () =>
     {
         var (node, leaks) = (run.Second, new LeakCheck(_c));
-        var shortOutageSeconds = RepeatedFailures.FailCalls(_c, run.Leader, node);
+        var shortOutageSeconds = new RepeatedFailures(run).FailCalls();
         ShutDownRemoved();
         _c.HealAll();
         AllowBackoff(node, shortOutageSeconds, () => CatchUpCheck.Require(_c, _c.Stabilize()));
@@ -112,7 +112,7 @@ internal sealed partial class Uptime(EpisodeRun run)
     {
         var (leaks, elections) = (new LeakCheck(_c), 0);
         var first = run.Leader;
-        RepeatedFailures.DropProposals(_c, first);
+        new RepeatedFailures(run).DropProposals();
         if (TryChangeLeader(out _) && _c.TryMakeLeader(first))
             _c.AddToTimeline($"{first} leads again, and acknowledges a write.");
         while (elections < LeakCheck.MinSamples || (leaks.NeedsMoreSamples && !IsOutOfTime))

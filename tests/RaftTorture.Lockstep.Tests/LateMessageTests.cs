@@ -1,0 +1,72 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Raft;
+using RaftTorture.Replica;
+using static RaftTorture.Lockstep.Tests.EpisodeTableTests;
+
+namespace RaftTorture.Lockstep.Tests;
+
+/// <summary>Bugs that need a message of one leadership transfer, election or membership change during the next.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class LateMessageTests
+{
+    private static readonly Dictionary<string, Func<RaftReplica, Message, bool>> Bugs = new()
+    {
+        ["transfer/equal"] = (node, message) => message is Message.TimeoutNow && node.Role == Role.Candidate && IsOld(message, node),
+        ["election/higher-term"] = (node, message) =>
+            message is Message.RequestVote { IsPreVote: false } && node is { Role: Role.Follower, Leader: null } && IsOld(message, node),
+        ["members/remove"] = (node, message) =>
+            message is Message.AppendEntries append && append.CommitIndex < node.CommitIndex
+            && append.Entries.Any(entry => entry.Kind == EntryKind.Configuration && IsAddingAfter(entry, node)),
+    };
+
+    private static IEnumerable<string> Activities => Bugs.Keys;
+
+    [TestCaseSource(nameof(Activities))]
+    public void Only_a_message_that_arrives_during_the_next_one_shows_the_bug(string activity)
+    {
+        var faulty = Operated with { CrashesAtLateMessage = Bugs[activity] };
+
+        Assert.That(Run(faulty, "delayed"), Has.None.EqualTo(Validity.Invalid));
+        Assert.That(Run(faulty, "late"), Has.Some.EqualTo(Validity.Invalid));
+        Assert.That(Run(Operated, "late"), Has.None.EqualTo(Validity.Invalid).And.Some.EqualTo(Validity.Valid));
+
+        List<Validity> Run(MemorySystem system, string fault) => AtEachMessage(system, activity, fault).ConvertAll(each => each.Validity);
+    }
+
+    /// <remarks>A reply on the connection of its request is lost as soon as the next request finds that connection closed.</remarks>
+    [Test]
+    public void A_pre_vote_from_an_earlier_election_must_not_count_as_a_vote([Values] bool counts)
+    {
+        var system = Operated with { HasOneWayConnections = true, CountsOldPreVotes = counts };
+
+        var symptoms = AtEachMessage(system, "election/higher-term", "late").Select(verdict => Symptoms.Find(verdict)?.Id);
+
+        Assert.That(symptoms.OfType<string>().Distinct(), Is.EqualTo(counts ? ["minority-leader"] : Array.Empty<string>()));
+    }
+
+    [Test]
+    public void The_fault_is_not_triggered_if_the_receiver_has_closed_the_old_connection()
+    {
+        var (verdict, trial, _) = RunEpisodes(Operated with { MessageTimeoutMs = 1 }, "transfer/equal: late at message 1", Operated);
+
+        Assert.That((verdict.Validity, trial.Outcomes.Single().Hits.Length), Is.EqualTo((Validity.Unknown, 0)));
+    }
+
+    private static bool IsOld(Message message, RaftReplica node) => message.Term.Value < node.Term.Value - 1;
+
+    private static bool IsAddingAfter(Entry entry, RaftReplica node) =>
+        node.Configuration.Members.Any(member => member.JoinedAt > entry.Index && member.JoinedAt > node.CommitIndex);
+
+    private static List<Verdict> AtEachMessage(MemorySystem system, string activity, string fault)
+    {
+        var (_, plain, _) = RunEpisodes(system with { CrashesAtLateMessage = null }, activity);
+        return
+        [
+            .. from seen in plain.Outcomes.Single().Steps
+               where seen.Step.Kind == StepKind.Message
+               let episode = Episode.Parse($"{activity}: {fault} at {seen.Step}")
+               select RunEpisodes(system, plain.Conductor.Profile, [episode], seed: 2).Verdict,
+        ];
+    }
+}
