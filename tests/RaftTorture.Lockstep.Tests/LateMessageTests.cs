@@ -2,6 +2,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Raft;
 using RaftTorture.Replica;
+using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Lockstep.Tests.EpisodeTableTests;
 
 namespace RaftTorture.Lockstep.Tests;
@@ -40,9 +41,9 @@ internal sealed class LateMessageTests
     {
         var system = Operated with { HasOneWayConnections = true, CountsOldPreVotes = counts };
 
-        var symptoms = AtEachMessage(system, "election/higher-term", "late").Select(verdict => Symptoms.Find(verdict)?.Id);
+        var failed = AtEachMessage(system, "election/higher-term", "late").FindAll(verdict => verdict.Validity == Validity.Invalid);
 
-        Assert.That(symptoms.OfType<string>().Distinct(), Is.EqualTo(counts ? ["minority-leader"] : Array.Empty<string>()));
+        Assert.That(failed.Select(Symptoms.Find).Distinct(), Is.EqualTo(counts ? [QuorumCheck.MinorityLeader] : Array.Empty<Symptom>()));
     }
 
     [Test]

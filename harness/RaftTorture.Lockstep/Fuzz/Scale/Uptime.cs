@@ -34,10 +34,12 @@ internal sealed partial class Uptime(EpisodeRun run)
     private const long SearchLimitNs = 120_000 * MsNs;
 
     private readonly Conductor _c = run.Conductor;
-    private readonly long _startNs = run.Conductor.Cluster.ElapsedNs;
     private readonly KeyExpiryCheck _expiry = new(run.Conductor);
     private readonly int _maxJumpSeconds = run.Conductor.Abilities.MaxClockJumpSeconds ?? int.MaxValue;
     private int _stepSeconds, _steps;
+
+    /// <summary>When the <see cref="SearchLimitNs"/> began. The <see cref="RepeatedFailures"/> before it have their own limit.</summary>
+    private long _startNs = run.Conductor.Cluster.ElapsedNs;
 
     /// <summary>The largest jump so far. It exceeds the step after a wait for a backoff.</summary>
     private long _jumpSeconds;
@@ -69,6 +71,7 @@ internal sealed partial class Uptime(EpisodeRun run)
     {
         var (node, leaks) = (run.Second, new LeakCheck(_c));
         var shortOutageSeconds = new RepeatedFailures(run).FailCalls();
+        _startNs = _c.Cluster.ElapsedNs;
         ShutDownRemoved();
         _c.HealAll();
         AllowBackoff(node, shortOutageSeconds, () => CatchUpCheck.Require(_c, _c.Stabilize()));
@@ -113,6 +116,7 @@ internal sealed partial class Uptime(EpisodeRun run)
         var (leaks, elections) = (new LeakCheck(_c), 0);
         var first = run.Leader;
         new RepeatedFailures(run).DropProposals();
+        _startNs = _c.Cluster.ElapsedNs;
         if (TryChangeLeader(out _) && _c.TryMakeLeader(first))
             _c.AddToTimeline($"{first} leads again, and acknowledges a write.");
         while (elections < LeakCheck.MinSamples || (leaks.NeedsMoreSamples && !IsOutOfTime))
