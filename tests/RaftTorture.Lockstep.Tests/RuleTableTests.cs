@@ -240,7 +240,8 @@ internal sealed class RuleTableTests
 
         var outcome = Test(Rule.Find("durable-vote")!, Plain with { FailsAfterPowerCut = true }, new SystemProfile(), verdicts.Add);
 
-        Assert.That(verdicts.Select(RuleOutcome.IsFailedRestart).Take(3), Is.EqualTo([true, true, false]));
+        var failed = verdicts.Select(each => each.Validity == Validity.Invalid && TrialResult.Read(each) is { HasFailedRestart: true });
+        Assert.That(failed.Take(3), Is.EqualTo([true, true, false]));
         AssertOutcome(outcome, RuleState.Untestable, "nodes do not restart after one");
     }
 

@@ -44,7 +44,7 @@ internal sealed class QuorumCheck(Conductor c) : IClusterCheck
         _ => c.RunsEpisodes && !c.Profile.IsNeverWhole && c.All.All(node => node.BeganAsVoter),
     };
 
-    /// <summary>Requires that a leader is not alone in its term. Old messages may have made it seem to have heard from a majority.</summary>
+    /// <summary>Requires that a leader is not alone in its term. Late messages count as hearing from a node, but are no votes.</summary>
     /// <exception cref="FindingException">No other node can have voted for it.</exception>
     public static void RequireVoter(Conductor c, Member node)
     {

@@ -77,10 +77,6 @@ public sealed record RuleOutcome(RuleState State, string Why)
             rule is null || (rule.Prevents.Contains(Symptoms.HarmOf(part)) && Symptoms.Find(part) != MemberListCheck.Disagreement);
     }
 
-    /// <summary>Whether a trial is invalid because a node crashed during a restart. Its rule is not blamed for that.</summary>
-    public static bool IsFailedRestart(Verdict trial) =>
-        trial.Validity == Validity.Invalid && TrialResult.Read(trial) is { HasFailedRestart: true };
-
     /// <summary>Explains why a test that has injected faults does not show whether the cluster is correct.</summary>
     /// <param name="isCutShort">Whether it was interrupted, which leaves some checks unknown by itself.</param>
     /// <returns>Null if the test is conclusive, or was merely not triggered.</returns>

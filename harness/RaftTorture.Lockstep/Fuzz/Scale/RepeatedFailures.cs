@@ -15,8 +15,11 @@ internal sealed class RepeatedFailures(EpisodeRun run)
     /// <summary>Most windows for unanswered messages have up to 256 places.</summary>
     private const int DefaultCalls = 300;
 
-    /// <summary>After this much real time, a search makes do with the failures so far, if they are at least the default.</summary>
-    private const long SearchLimitNs = 20_000 * MsNs;
+    /// <summary>This many pass the most common limits, 1,000 and 1,024.</summary>
+    private const int CommonCount = 1100;
+
+    /// <summary>After this much real time, a search stops short of <see cref="CommonCount"/>, or else of its own count.</summary>
+    private const long CommonLimitNs = 40_000 * MsNs, SearchLimitNs = 15_000 * MsNs;
 
     /// <summary>The leader gets a write after this many failed calls, so that it has entries to send.</summary>
     private const int CallsPerWrite = 20;
@@ -73,7 +76,8 @@ internal sealed class RepeatedFailures(EpisodeRun run)
     private bool WantsMore(int count, int defaultCount)
     {
         var c = run.Conductor;
-        if (c.IsSearching && count >= defaultCount && c.Cluster.ElapsedNs - _startNs > SearchLimitNs)
+        var limitNs = count < CommonCount ? CommonLimitNs : SearchLimitNs;
+        if (c.IsSearching && count >= defaultCount && c.Cluster.ElapsedNs - _startNs > limitNs)
             run.FailuresInTime = count;
         return count < (run.FailuresInTime ?? run.Start.FailureCount ?? defaultCount);
     }
