@@ -41,7 +41,7 @@ internal sealed class LateMessageTests
     {
         var system = Operated with { HasOneWayConnections = true, CountsOldPreVotes = counts };
 
-        var failed = AtEachMessage(system, "election/higher-term", "late").FindAll(verdict => verdict.Validity == Validity.Invalid);
+        var failed = AtEachMessage(system, "election/deposed", "late").FindAll(verdict => verdict.Validity == Validity.Invalid);
 
         Assert.That(failed.Select(Symptoms.Find).Distinct(), Is.EqualTo(counts ? [QuorumCheck.MinorityLeader] : Array.Empty<Symptom>()));
     }
