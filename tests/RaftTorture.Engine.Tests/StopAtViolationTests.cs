@@ -1,6 +1,9 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Engine.Methods;
 using RaftTorture.Engine.Verdicts;
+using RaftTorture.Lockstep;
 using RaftTorture.Running;
 using RaftTorture.Running.Files;
 using RaftTorture.Running.Tests.Fakes;
@@ -63,6 +66,18 @@ public sealed class StopAtViolationTests
         var run = await _store.RunAsync(Long with { Workload = "counter", RateHz = 50 }, cluster);
 
         Assert.That((run.Verdict.Validity, run.Verdict.Facts[0].Key), Is.EqualTo((Validity.Invalid, "stopped")));
+    }
+
+    [Test]
+    public void A_real_time_test_of_a_validation_stops_unless_its_finding_may_be_open_on_the_baseline([Values] bool hasBaseline)
+    {
+        var subject = new ValidationSubject(new Plan { Seed = 1 }, null, plan => ResolvedPlan.Resolve(plan, PlanOrigin.Code).Plan);
+        var campaign = Validation.Create("night", Plan.ReferenceSystem, "local", minutes: 10, [Method.Run]);
+        var test = new CampaignCase(0, "local", Plan.ReferenceSystem, null, null, 1) { Method = Method.Run, TimeLimitSeconds = 60 };
+
+        var plan = subject.PlanOf(test, campaign with { Baseline = hasBaseline ? new("1.3", "older") : null });
+
+        Assert.That(plan.StopAtViolation, Is.EqualTo(!hasBaseline));
     }
 
     [Test]

@@ -53,8 +53,9 @@ internal static class RunVerdict
         var mustAgree = checks?.Skipped.Contains(StatusVerdict.SameLog) != true;
         seen = logHint?.Seen ?? seen;
         Verdict[] witnessed = [.. evidence.Witnessed.Select(part => ReplicaCheck.WithViolation(part, seen, history))];
+        var hasFinalReads = !OperationVerdict.SkipsFinalChecks(witnessed.FirstOrDefault(part => part.Checker == OperationVerdict.Name));
         if (allowsStaleReads)
-            seen = StaleReadPromise.Restate(seen, history);
+            seen = StaleReadPromise.Restate(seen, history, hasFinalReads);
         else if (!witnessed.Any(part => part is { Checker: ReplicaCheck.Name, Validity: Validity.Invalid }))
             seen = FailureRuleExplanation.AddStaleReadAdvice(seen, plan, directory);
 
@@ -79,8 +80,7 @@ internal static class RunVerdict
         var own = (custom ?? []).Select(checker => CheckCustom(checker, history, limits));
         var all = OperationVerdict.Excuse(plan, [.. parts.OfType<Verdict>(), .. own], evidence.Receipts, checks ?? new());
         var verdict = Compose(schedule.Kinds.Contains(FaultKind.Point) ? [.. InterruptedCalls.Excuse(all)] : all);
-        var script = evidence.Witnessed.FirstOrDefault(part => part.Checker == OperationVerdict.Name);
-        if (OperationVerdict.SkipsFinalChecks(script))
+        if (!hasFinalReads)
             return verdict;
         if (isTrial && verdict.Parts.Any(part => part.Checker == RuleOutcome.Situation))
             return verdict;

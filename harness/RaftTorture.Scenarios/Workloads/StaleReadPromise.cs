@@ -77,6 +77,7 @@ internal static class StaleReadPromise
     {
         var calls = Pairing.Pair(history);
         var marks = history.Where(IsMark).ToList();
+        var markIndexes = marks.ConvertAll(mark => mark.Index);
         var changes = calls.Where(call => call.Outcome != EventType.Fail && !IsRead(call.Invocation))
             .SelectMany(Changes).ToLookup(change => change.Key);
         var firstWrites = changes.SelectMany(key => key).DistinctBy(change => (change.Key, change.Value))
@@ -85,9 +86,10 @@ internal static class StaleReadPromise
             .Select(call => call.Completion!.Index).ToHashSet();
         return [.. history.Select(e => excused.Contains(e.Index) ? WithoutResult(e) : e)];
 
-        bool IsSettled(Call call) => call.IsOk && marks.Exists(mark => mark.Index > call.Completion!.Index
-            && call.Invocation.Index >= ((Value.Number)mark.Value).Content
-            && (mark.Node is null || mark.Node == call.Completion.Node));
+        bool IsSettled(Call call) => call.IsOk
+            && marks.ElementAtOrDefault(~markIndexes.BinarySearch(call.Completion!.Index)) is { Value: Value.Number first } next
+            && call.Invocation.Index >= first.Content
+            && (next.Node is null || next.Node == call.Completion.Node);
 
         bool MayBeStale(Call read)
         {
@@ -106,11 +108,12 @@ internal static class StaleReadPromise
         ShowsValue(e) ? e with { Type = EventType.Fail, Error = "the result may be stale", Observed = null } : e;
 
     /// <summary>Restates the verdict on an excused history. An old value in it is one that has lasted, so the write is lost.</summary>
-    public static Verdict Restate(Verdict verdict, IReadOnlyList<HistoryEvent> history)
+    /// <param name="hasFinalReads">Whether the test was meant to end with reads.</param>
+    public static Verdict Restate(Verdict verdict, IReadOnlyList<HistoryEvent> history, bool hasFinalReads = true)
     {
         if (verdict.Validity != Validity.Valid)
             return AsLoss(verdict);
-        var isUntested = history.Any(ShowsValue) && !HasSettledReads(history);
+        var isUntested = hasFinalReads && history.Any(ShowsValue) && !HasSettledReads(history);
         return verdict with
         {
             Summary = $"{verdict.Summary}, apart from reads that may be stale",

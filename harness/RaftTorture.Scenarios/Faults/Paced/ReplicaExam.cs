@@ -99,6 +99,7 @@ public sealed class ReplicaExam
         string[] order = Standbys == 0 ? [.. left] : [.. left.OrderByDescending(_voters.Contains)];
         var firstAttempt = Standbys > 0 && _scene.Has(FaultKind.Transfer) ? OnlyTransfers : 0;
         var attempts = Enumerable.Range(firstAttempt, Attempts - firstAttempt).SelectMany(attempt => order.Select(node => (attempt, node)));
+        var hasSucceeded = false;
         foreach (var (attempt, wanted) in attempts)
         {
             if (IsComplete() || (attempt > 0 && _scene.NowNs > retriesEndNs))
@@ -116,7 +117,11 @@ public sealed class ReplicaExam
             if (_scene.LeaderAmong(left) is { } first)
                 yield return new Move.Call(Read(first));
             if (left.Contains(wanted) && CanElect && !IsComplete())
-                yield return Elect(wanted, attempt);
+            {
+                yield return Elect(wanted, attempt, hasSucceeded);
+                hasSucceeded = attempt != OnlyTransfers && !UsesPauses(attempt, hasSucceeded) && _scene.LeaderAmong(left) is not null;
+            }
+
             if (_scene.LeaderAmong(left) is { } elected)
                 yield return new Move.Call(Read(elected));
         }
@@ -146,17 +151,21 @@ public sealed class ReplicaExam
         }
     }
 
-    private Move Elect(string node, int attempt) =>
+    private Move Elect(string node, int attempt, bool hasSucceeded) =>
         attempt == OnlyTransfers ? _scene.TransferTo(node)
-        : UsesPauses(attempt) ? new Move.Call(ElectByPauses(node, attempt))
+        : UsesPauses(attempt, hasSucceeded) ? new Move.Call(ElectByPauses(node, attempt))
         : _scene.Elect(node);
 
     /// <summary>
     /// Whether this attempt elects a node by pausing the others. Transfers and partitions come first, but pauses alternate with them,
-    /// because some systems elect nobody in such a partition.
+    /// because some systems elect nobody in such a partition. They take about five elections instead of one.
     /// </summary>
-    private bool UsesPauses(int attempt) =>
-        _scene.Traits.CanPause && (attempt % 2 == 1 || !(_scene.Has(FaultKind.Partition) || _scene.Has(FaultKind.Transfer)));
+    /// <param name="hasSucceeded">Whether the last attempt has elected a node that was still to be read, without pauses.</param>
+    private bool UsesPauses(int attempt, bool hasSucceeded)
+    {
+        var hasOtherWay = _scene.Has(FaultKind.Partition) || _scene.Has(FaultKind.Transfer);
+        return _scene.Traits.CanPause && (!hasOtherWay || (attempt % 2 == 1 && !hasSucceeded));
+    }
 
     /// <summary>
     /// Pauses all other nodes until a node has requested their votes. The leader resumes last, so that it cannot stay the leader.
