@@ -17,7 +17,8 @@ config-files:
       "node_id": "00000000-0000-0000-0000-00000000000{number}",
       "retry_interval": "1s", "bind_addr": "{ip}", "client_addr": "{ip}",
       "ports": {"http": {port.client}, "server": {port.peer}, "serf_lan": {port.gossip}, "serf_wan": -1, "dns": -1},
-      "autopilot": {"cleanup_dead_servers": false}, "raft_trailing_logs": 10,
+      "autopilot": {"cleanup_dead_servers": false, "server_stabilization_time": "1s"},
+      "raft_trailing_logs": 10, "skip_leave_on_interrupt": false,
       "performance": {"raft_multiplier": 1}, "disable_update_check": true, "disable_anonymous_signature": true
     }
 
@@ -27,9 +28,12 @@ leader:
   term: /Stats/raft/term
   applied: /Stats/raft/applied_index
   snapshot: /Stats/raft/last_snapshot_index
-# There is no digest, and no command that adds a voter: the leader derives the Raft configuration from gossip, and adds a removed server
-# again for as long as that one runs.
+  voters: /Stats/raft/latest_configuration
+# There is no digest.
 operator:
+  # The leader derives the Raft configuration from gossip, so a server leaves and joins by itself. Autopilot promotes it.
+  remove: {signal: SIGINT}
+  join: []
   # Leadership transfers need Consul 1.15 or later. Turn them on with --system-option transfer=curl.
   transfer: ["{option:transfer=none|curl}", -sSf, --noproxy, "*", -X, POST,
     "http://{ip}:{port.client}/v1/operator/raft/transfer-leader?id=00000000-0000-0000-0000-00000000000{member.number}"]

@@ -14,6 +14,9 @@ MAX_REDIRECTS = 3
 LEADERSHIP_LINE = re.compile(rb"storage\.raft: election won: term=(\d+)|storage\.raft: entering follower state|proxy environment:")
 # A protobuf message with two varints: the term and the index of the last applied entry.
 INDEX_VALUE = re.compile(rb"\x08[\x80-\xff]*[\x00-\x7f]\x10([\x80-\xff]*[\x00-\x7f])")
+# A protobuf message with an index and a list of servers. A server's first field marks it as a non-voter, and is left out otherwise.
+CONFIGURATION_INDEX = re.compile(rb"(\x08[\x80-\xff]*[\x00-\x7f])?")
+SERVER = re.compile(rb"\x12.(\x08.)?\x12.[^\x1a]+\x1a.([\d.]+):\d+", re.DOTALL)
 
 
 class Refused(Exception):
@@ -141,13 +144,23 @@ class Status:
             return self.vault.require("GET", "sys/leader").get("raft_applied_index", 0)
         return sum((byte & 0x7F) << (7 * place) for place, byte in enumerate(stored[1]))
 
+    def members(self) -> str:
+        """The last configuration that the node has applied. Only an active node would report it in a response."""
+        stored = stored_after(self.data / "vault.db", b"latest_config")
+        voters, learners = [], []
+        offset = CONFIGURATION_INDEX.match(stored).end()
+        while server := SERVER.match(stored, offset):
+            (learners if server[1] else voters).append(server[2].decode())
+            offset = server.end()
+        return f"voters={','.join(voters)} learners={','.join(learners)}"
+
     def line(self) -> str:
         self.vault.connect().close()  # A node that is down has no status, whatever its files say.
         applied = self.applied()
         self.follow_log()
         # Raft stores a term before it uses it.
         term = max(int.from_bytes(stored_after(self.data / "raft" / "raft.db", b"CurrentTerm")[:8], "big"), self.led_term)
-        return f"{'LEADER' if 0 < self.led_term == term else 'FOLLOWER'} {term} {applied}"
+        return f"{'LEADER' if 0 < self.led_term == term else 'FOLLOWER'} {term} {applied} {self.members()}"
 
 
 def perform(vault: Vault, operation: str, key: str, *values: str) -> str:

@@ -5,6 +5,8 @@ version-command: [vault, version]
 command: [vault, server, -config, "{config}/vault.hcl"]
 directory: "{data}"
 ports: {client: 8200, peer: 8201}
+peer: 'retry_join { leader_api_addr = "http://{ip}:{port.client}" }'
+peer-separator: "\n"
 config-files:
   # A performance_multiplier of 1 is what the documentation advises for production; Vault's default is 5.
   # The short intervals of autopilot make new nodes voters sooner. The client program reads the log file.
@@ -18,7 +20,7 @@ config-files:
       trailing_logs = 10
       autopilot_update_interval = "1s"
       autopilot_reconcile_interval = "2s"
-      retry_join { leader_api_addr = "http://{first.ip}:{port.client}" }
+      {others}
     }
     listener "tcp" {
       address = "{ip}:{port.client}"
@@ -63,9 +65,12 @@ stale-reads: {when: "{option:reads=stale|fresh}", is: stale}
 # only after the new leader has committed several entries. A follower does not log its term either. So the client program reads the term
 # from the node's raft.db, and the role from its log. If the disk is not visible, as in a container, only a leader has a term.
 leader: client
-# A standby reports neither its snapshot nor the voters, so a snapshot command or a membership change could not be confirmed.
-# It serves no local reads and has no digest.
+# No request makes a node compact its log. A standby serves no local reads, and has no digest.
 operator:
   transfer: [curl, -sSf, --noproxy, "*", -X, PUT, -H, "X-Vault-Token: {saved.token}", "http://{ip}:{port.client}/v1/sys/step-down"]
+  remove: [curl, -sSf, --noproxy, "*", -H, "X-Vault-Token: {saved.token}", --data, '{"server_id": "{member}"}',
+    "http://{ip}:{port.client}/v1/sys/storage/raft/remove-peer"]
+  # A new node joins by itself, through retry_join. Autopilot promotes it.
+  join: []
 # The active node chooses its successor.
 status-checks: {named-successor: false}
