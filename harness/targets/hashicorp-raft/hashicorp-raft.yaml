@@ -9,12 +9,13 @@ directory: "{data}"
 data-files: ["{data}/raft.db", "{data}/snapshots/**"]
 ports: {client: 8080, peer: 7000}
 ready: {port: client, path: /status}
-leader: {path: /status, when: {json: /role, is: leader}, term: /term, applied: /applied, snapshot: /snapshot, voters: /voters}
+leader: {path: /status, when: {json: /role, is: leader}, term: /term, applied: /applied, snapshot: /snapshot, voters: /members}
 digest: {path: /digest, value: /hash, applied: /applied}
 operator:
   transfer: [curl, -sS, --fail-with-body, --noproxy, "*", -d, "to={member.peer}", "http://{ip}:{port.client}/transfer"]
   snapshot: [curl, -sS, --fail-with-body, --noproxy, "*", -X, POST, "http://{ip}:{port.client}/snapshot"]
   add: [curl, -sS, --fail-with-body, --noproxy, "*", -d, "member={member.peer}", "http://{ip}:{port.client}/add"]
+  promote: [curl, -sS, --fail-with-body, --noproxy, "*", -d, "member={member.peer}", "http://{ip}:{port.client}/promote"]
   remove: [curl, -sS, --fail-with-body, --noproxy, "*", -d, "member={member.peer}", "http://{ip}:{port.client}/remove"]
   join: [-join]
 

@@ -12,7 +12,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -23,8 +22,6 @@ import (
 )
 
 const patience = 10 * time.Second
-
-var voterID = regexp.MustCompile(`Suffrage:Voter ID:(\S+)`)
 
 type command struct {
 	Key, Value string
@@ -162,7 +159,7 @@ func (s *server) keys(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	entry, _ := json.Marshal(c)
-	future := s.Apply(entry, patience)
+	future := s.Raft.Apply(entry, patience)
 	switch err := future.Error(); err {
 	case nil:
 	case raft.ErrNotLeader, raft.ErrEnqueueTimeout, raft.ErrLeadershipTransferInProgress: // It was not proposed.
@@ -176,10 +173,6 @@ func (s *server) keys(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusConflict)
 		json.NewEncoder(w).Encode(map[string]*string{"found": result.found})
 	}
-}
-
-func (s *server) Apply(entry []byte, timeout time.Duration) raft.ApplyFuture {
-	return s.Raft.Apply(entry, timeout)
 }
 
 func (s *server) redirect(w http.ResponseWriter, r *http.Request) {
@@ -197,16 +190,17 @@ func (s *server) status(w http.ResponseWriter, r *http.Request) {
 		role = "leader"
 	}
 	stats := s.Stats()
-	var voters []string
-	for _, match := range voterID.FindAllStringSubmatch(stats["latest_configuration"], -1) {
-		voters = append(voters, match[1])
-	}
 	json.NewEncoder(w).Encode(map[string]string{
 		"role": role, "term": stats["term"], "applied": stats["applied_index"], "snapshot": stats["last_snapshot_index"],
-		"voters": strings.Join(voters, ",")})
+		"members": stats["latest_configuration"]})
 }
 
 func (s *server) add(w http.ResponseWriter, r *http.Request) {
+	member := r.FormValue("member")
+	await(w, s.AddNonvoter(raft.ServerID(member), raft.ServerAddress(member), 0, patience))
+}
+
+func (s *server) promote(w http.ResponseWriter, r *http.Request) {
 	member := r.FormValue("member")
 	await(w, s.AddVoter(raft.ServerID(member), raft.ServerAddress(member), 0, patience))
 }
@@ -282,6 +276,7 @@ func main() {
 	http.HandleFunc("/status", s.status)
 	http.HandleFunc("/digest", s.digest)
 	http.HandleFunc("/add", s.add)
+	http.HandleFunc("/promote", s.promote)
 	http.HandleFunc("/remove", s.remove)
 	http.HandleFunc("/transfer", s.transfer)
 	http.HandleFunc("/snapshot", func(w http.ResponseWriter, _ *http.Request) { await(w, node.Snapshot()) })
