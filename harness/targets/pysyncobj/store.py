@@ -1,22 +1,44 @@
 #!/usr/bin/python3
 """A key-value store over HTTP on PySyncObj: its journal and dumps on disk, and reads through the log, because it has no other linearizable ones."""
 import argparse
+import functools
+import gzip
 import http.server
 import json
 import os
+import pickle
 
 from pysyncobj import FAIL_REASON, SyncObj, SyncObjConf, SyncObjException, replicated
+from pysyncobj.syncobj import AsyncResult
 
 # What the library says before it proposes anything.
 REFUSALS = {FAIL_REASON.QUEUE_FULL, FAIL_REASON.MISSING_LEADER, FAIL_REASON.REQUEST_DENIED}
 
 
+@functools.lru_cache(maxsize=1)
+def last_index_in(dump, _modified):
+    """The library does not report its snapshot. A dump has the state, and then the last entry as (command, index, term)."""
+    with gzip.open(dump) as file:
+        return pickle.load(file)[1][1]
+
+
 class Store(SyncObj):
     def __init__(self, address, others, data):
         super().__init__(address, others, SyncObjConf(
-            journalFile=os.path.join(data, "journal"), fullDumpFile=os.path.join(data, "dump"), commandsWaitLeader=False, dynamicMembershipChange=False,
+            journalFile=os.path.join(data, "journal"), fullDumpFile=os.path.join(data, "dump"),
+            commandsWaitLeader=False, dynamicMembershipChange=True,
             connectionRetryTime=0.1))  # The default of 5 s is longer than most scenarios of `rules`.
         self.values = {}
+
+    def status(self):
+        status, dump = self.getStatus(), self.conf.fullDumpFile
+        return {
+            "role": "leader" if status["leader"] == status["self"] else "follower",
+            "term": status["raft_term"],
+            "applied": status["last_applied"],
+            "snapshot": last_index_in(dump, os.stat(dump).st_mtime_ns) if os.path.exists(dump) else 0,
+            "voters": [node.id for node in (self.selfNode, *self.otherNodes)],
+        }
 
     @replicated
     def write(self, key, value):
@@ -43,9 +65,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def do_GET(self):
         if self.path == "/status":
-            status = self.store.getStatus()
-            is_leader = status["leader"] == status["self"]
-            self.answer(200, {"role": "leader" if is_leader else "follower", "term": status["raft_term"], "applied": status["last_applied"]})
+            self.answer(200, self.store.status())
         else:
             self.replicate(self.store.read, lambda value: (404, None) if value is None else (200, value), self.key())
 
@@ -56,6 +76,22 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.replicate(self.store.write, lambda _: (200, None), self.key(), None)
 
     def do_POST(self):
+        action = self.path.split("/")[1]
+        if action == "snapshot":
+            self.store.forceLogCompaction()
+            self.answer(200, None)
+        elif action in ("add", "remove"):
+            self.change_members(self.store.addNodeToCluster if action == "add" else self.store.removeNodeFromCluster)
+        else:
+            self.compare_and_set()
+
+    def change_members(self, change):
+        result = AsyncResult()
+        change(self.key(), result.onResult)
+        is_done = result.event.wait(10) and result.error == FAIL_REASON.SUCCESS
+        self.answer(200 if is_done else 500, {"error": result.error})
+
+    def compare_and_set(self):
         request = json.loads(self.body())
         expected = request["expected"]
         self.replicate(self.store.cas, lambda found: (200 if found == expected else 409, {"found": found}), self.key(), expected, request["value"])
