@@ -14,8 +14,8 @@ MAX_REDIRECTS = 3
 LEADERSHIP_LINE = re.compile(rb"storage\.raft: election won: term=(\d+)|storage\.raft: entering follower state|proxy environment:")
 # A protobuf message with two varints: the term and the index of the last applied entry.
 INDEX_VALUE = re.compile(rb"\x08[\x80-\xff]*[\x00-\x7f]\x10([\x80-\xff]*[\x00-\x7f])")
-# A protobuf message with an index and a list of servers. A server's first field marks it as a non-voter, and is left out otherwise.
-CONFIGURATION_INDEX = re.compile(rb"(\x08[\x80-\xff]*[\x00-\x7f])?")
+# A configuration is a protobuf message with an index and a list of servers. Only a server that does not vote has the first field.
+CONFIGURATION_INDEX = re.compile(rb"\x08[\x80-\xff]*[\x00-\x7f]")
 SERVER = re.compile(rb"\x12.(\x08.)?\x12.[^\x1a]+\x1a.([\d.]+):\d+", re.DOTALL)
 
 
@@ -147,8 +147,10 @@ class Status:
     def members(self) -> str:
         """The last configuration that the node has applied. Only an active node would report it in a response."""
         stored = stored_after(self.data / "vault.db", b"latest_config")
-        voters, learners = [], []
-        offset = CONFIGURATION_INDEX.match(stored).end()
+        voters: list[str] = []
+        learners: list[str] = []
+        index = CONFIGURATION_INDEX.match(stored)
+        offset = index.end() if index else 0
         while server := SERVER.match(stored, offset):
             (learners if server[1] else voters).append(server[2].decode())
             offset = server.end()

@@ -9,7 +9,8 @@ internal sealed class WriteLoggingDisk(IDisk disk, Action<string, int> log) : ID
 
     public IReadOnlyList<string> List() => disk.List();
 
-    public IDiskFile Open(string name, long expectedBytes = 0) => new LoggingFile(disk.Open(name, expectedBytes), bytes => log(name, bytes));
+    public IDiskFile Open(string name, long expectedBytes = 0) =>
+        new LoggingFile(disk.Open(name, expectedBytes), bytes => log(name, bytes));
 
     public void Rename(string from, string to) => disk.Rename(from, to);
 

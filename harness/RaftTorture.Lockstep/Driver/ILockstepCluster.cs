@@ -255,6 +255,9 @@ internal sealed record LockstepAbilities(
     /// <summary>Whether a member asks to leave when it gets a signal, so that the operator cannot repeat the request.</summary>
     public bool LeavesByItself { get; init; }
 
+    /// <summary>Whether there is no command to promote a learner, so that a request for it never reaches a node.</summary>
+    public bool PromotesByItself { get; init; }
+
     /// <summary>False if the target file switches off <c>rising-applied</c>.</summary>
     public bool ChecksApplied { get; init; } = true;
 

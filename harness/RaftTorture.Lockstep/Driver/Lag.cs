@@ -39,7 +39,7 @@ internal sealed class Lag(Conductor c, Member leader, Member behind, int count, 
     /// </summary>
     public long? RequestedSnapshot { get; set; }
 
-    /// <summary>What the leader sent to the other followers meanwhile, which includes all missed entries; null if it is not known.</summary>
+    /// <summary>What the leader sent to the other followers meanwhile, which includes all missed entries; null if unknown.</summary>
     public long? ReplicatedBytes { get; set; }
 
     public int LargestBurst => _largestBurst();
@@ -83,17 +83,18 @@ internal sealed class Lag(Conductor c, Member leader, Member behind, int count, 
 
         var leastBytes = 2 * EntryBytes / 3; // Random letters cannot be compressed that far.
         if (_received() < leastBytes)
-            return $"it caught up on {count} writes after receiving {_received():N0} bytes, and their entries need at least {leastBytes:N0}";
+            return $"it caught up on {count} writes after receiving {_received():N0} bytes, and they need at least {leastBytes:N0}";
 
         // Entries that arrive several times are stored only once.
         var files = ReadWrittenFiles();
         if (LargestBurst > MaxCopiesInBurst * ReplicatedBytes && files.Sum(file => file.Bytes) > LargestBurst / 2)
             return $"it received {LargestBurst:N0} bytes at once, and all that it had missed took {ReplicatedBytes:N0}";
-        if (c.Profile.CatchUpCost?.File is not { } log || files.Find(file => file.Pattern != log && file.Bytes > valueBytes) is not { } other)
+        if (c.Profile.CatchUpCost?.File is not { } log)
             return null;
-        var logged = files.Find(file => file.Pattern == log)?.Bytes ?? 0;
-        return logged < leastBytes
-            ? $"it wrote {other.Bytes:N0} bytes to another file and {logged:N0} to its log, whose entries need at least {leastBytes:N0}"
+        var logged = files.Where(file => file.Pattern == log).Sum(file => file.Bytes);
+        var other = files.Sum(file => file.Bytes) - logged;
+        return logged < leastBytes && other > valueBytes
+            ? $"it wrote {other:N0} bytes to other files and {logged:N0} to its log, whose entries need at least {leastBytes:N0}"
             : null;
     }
 

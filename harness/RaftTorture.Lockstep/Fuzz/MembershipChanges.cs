@@ -95,7 +95,7 @@ internal sealed class MembershipChanges(Conductor c)
         if (next.Stage == Stage.Done || ClusterActions.LeaderAmong(c.All) is not { } leader || !Requests.NeedsRequest(next))
             return false;
         Requests.Ask(next, leader);
-        c.AddToTimeline($"Meanwhile {leader} is asked to {next.Field} {next.Node}.");
+        Requests.AddToTimeline(next, $"Meanwhile {leader}");
         return true;
     }
 

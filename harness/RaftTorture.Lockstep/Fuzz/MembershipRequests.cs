@@ -34,11 +34,18 @@ internal sealed class MembershipRequests(Conductor c, MembershipChanges changes)
             var asked = replacement.Via is { IsPresent: true } follower && replacement.Attempts % 2 == 0 ? follower : leader;
             var isNewLeader = replacement is { Via: null, Request: { } last } && last.Node != leader.Name;
             if (replacement.Request is null || replacement is { Via: not null, Attempts: 1 })
-                c.AddToTimeline($"{(asked == leader ? "" : "The follower ")}{asked} is asked to {replacement.Field} {replacement.Node}.");
+                AddToTimeline(replacement, asked == leader ? $"{asked}" : $"The follower {asked}");
             Ask(replacement, asked);
             if (isNewLeader)
-                c.AddToTimeline($"{leader} leads now, and is asked to {replacement.Field} {replacement.Node}.");
+                AddToTimeline(replacement, $"{leader} leads now, and");
         }
+    }
+
+    /// <param name="subject">The beginning of the sentence, which names the node that is asked.</param>
+    public void AddToTimeline(Replacement replacement, string subject)
+    {
+        if (replacement.Command != Commands.Promote || !c.Abilities.PromotesByItself)
+            c.AddToTimeline($"{subject} is asked to {replacement.Field} {replacement.Node}.");
     }
 
     public bool NeedsRequest(Replacement replacement) => replacement is { IsShown: false, IsBehind: false }

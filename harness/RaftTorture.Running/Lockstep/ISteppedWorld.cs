@@ -67,6 +67,9 @@ internal interface IClusterOperator
     /// <inheritdoc cref="LockstepAbilities.LeavesByItself"/>
     bool LeavesByItself { get; }
 
+    /// <inheritdoc cref="LockstepAbilities.PromotesByItself"/>
+    bool PromotesByItself { get; }
+
     /// <inheritdoc cref="LockstepAbilities.RemovedNodesExit"/>
     bool RemovedNodesExit { get; }
 

@@ -26,6 +26,8 @@ internal sealed class ClusterOperator(
 
     public bool LeavesByItself => members.LeaveSignal is not null;
 
+    public bool PromotesByItself => members.PromotesByItself;
+
     public bool RemovedNodesExit => members.IsForGood;
 
     public async Task<string?> RunAsync(string node, string command, string member, CancellationToken cancellationToken)
