@@ -41,14 +41,11 @@ public sealed class ValidationSchedule : ICaseSchedule
     /// <summary>The share of the budget after which the rules pause for the first real-time test.</summary>
     internal const double FirstRunShare = 0.45;
 
-    /// <summary>
-    /// The share of the budget by which tests may exceed it. The search uses it to repeat its last episodes. Stopping them and writing
-    /// the report may take another percent.
-    /// </summary>
-    private const double Overtime = 0.02;
+    /// <summary>The share of the budget by which it may be exceeded. The search uses it to repeat its last episodes.</summary>
+    private const double Overtime = 0.03;
 
-    /// <summary>How much longer than a sweep a real-time test needs to stop, because it first heals its faults.</summary>
-    private const int HealSeconds = 10;
+    /// <summary>The time to stop the tests and write the report. A real-time test needs more, because it first heals its faults.</summary>
+    private const int StopSeconds = 6, HealSeconds = 10;
 
     private readonly CampaignPlan _plan;
     private readonly Shard _shard;
@@ -94,7 +91,7 @@ public sealed class ValidationSchedule : ICaseSchedule
 
     private double BudgetSeconds => 60.0 * _plan.BudgetMinutes;
 
-    private int OvertimeSeconds => (int)(Overtime * BudgetSeconds);
+    private int OvertimeSeconds => Math.Max(0, (int)(Overtime * BudgetSeconds) - StopSeconds);
 
     private double SecondsLeft => BudgetSeconds - Elapsed.TotalSeconds;
 
