@@ -3,7 +3,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.Architecture.Tests;
 
 /// <summary>Runs <c>.ci/lint</c> in a temporary checkout: each linter fails on a bad new file, and exempt files are skipped.</summary>
-[Platform("Linux")]
+[Platform("Linux"), FullTier]
 public sealed class LintTests : ScriptFixture
 {
     private const string Untyped = "def double(x):\n    return 2 * x\n";

@@ -5,7 +5,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.Architecture.Tests;
 
 /// <summary>The role that the client of the shipped NATS target reads from the monitoring pages of the server n1.</summary>
-[Platform("Linux")]
+[Platform("Linux"), FullTier]
 public sealed class NatsStatusTests : ScriptFixture
 {
     [OneTimeSetUp]

@@ -4,7 +4,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.Architecture.Tests;
 
 /// <summary>The scripts in <c>tests/scorecard</c>, with a shell script in place of the tool.</summary>
-[Platform("Linux")]
+[Platform("Linux"), FullTier]
 public sealed class ScorecardTests : ScriptFixture
 {
     private const string Validates = """

@@ -3,7 +3,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.Architecture.Tests;
 
 /// <summary>Runs <c>.ci/tests</c> in a temporary checkout, with a shell script in place of <c>dotnet test</c>.</summary>
-[Platform("Linux")]
+[Platform("Linux"), FullTier]
 public sealed class TestRunnerTests : ScriptFixture
 {
     [OneTimeSetUp]

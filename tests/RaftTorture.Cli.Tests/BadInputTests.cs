@@ -89,6 +89,7 @@ public class BadInputTests
     [TestCase("run --system etcd --world local --nemesis partition",
         "the local world cannot inject partition faults here: "
         + "processes on loopback have no network or disk of their own: use --world netns")]
+    [FullTier]
     [TestCase("run --system redis --world local --nemesis transfer", "redis has no administrative command for it")]
     public Task Bad_arguments_for_an_installed_system_are_reported_and_exit_with_254(string line, string complaint)
     {

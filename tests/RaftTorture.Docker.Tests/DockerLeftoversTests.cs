@@ -1,6 +1,7 @@
 using System.Net;
 using RaftTorture.Docker.Leftovers;
 using RaftTorture.Linux.Processes;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Nodes;
 
@@ -10,7 +11,7 @@ public sealed class DockerLeftoversTests
 {
     private static readonly CancellationToken None = CancellationToken.None;
 
-    [Test]
+    [Test, FullTier]
     public async Task The_leftovers_of_a_killed_harness_are_found_removed_and_reported()
     {
         await RequireDocker.AsyncOnLinux();
@@ -42,7 +43,7 @@ public sealed class DockerLeftoversTests
         Assert.That(fake.Requests.Select(each => each.Line), Is.SupersetOf(new[] { "DELETE /v1.41/networks/n", "DELETE /v1.41/volumes/v" }));
     }
 
-    [Test]
+    [Test, FullTier]
     public async Task Two_concurrent_cleanups_of_the_same_dead_run_both_succeed()
     {
         await RequireDocker.AsyncOnLinux();

@@ -6,12 +6,14 @@ using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Clocks.Faketime;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Systems;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Docker.Tests;
 
 /// <summary>Tests the docker world on this machine's engine, with shell scripts as nodes.</summary>
+[FullTier]
 public sealed class DockerWorldTests
 {
     private const string Sleeps = "echo up; sleep 1000 & wait";

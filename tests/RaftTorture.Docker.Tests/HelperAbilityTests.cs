@@ -3,11 +3,13 @@ using System.Reflection;
 using RaftTorture.Docker.Helper;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Cleanup;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 
 namespace RaftTorture.Docker.Tests;
 
 /// <summary>Checks that the helper container supports every fault that this process supports as root.</summary>
+[FullTier]
 public sealed class HelperAbilityTests
 {
     private static readonly CancellationToken None = CancellationToken.None;

@@ -10,6 +10,7 @@ using RaftTorture.WorldKit;
 namespace RaftTorture.Docker.Tests;
 
 /// <summary>Tests the helper container on this machine's engine, where it has rights that this process may lack.</summary>
+[FullTier]
 public sealed class HelperContainerTests
 {
     private static readonly CancellationToken None = CancellationToken.None;

@@ -2,6 +2,7 @@ using RaftTorture.Docker.Leftovers;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Systems;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Nodes;
 
@@ -12,7 +13,7 @@ public sealed class LoopVolumeTests
 {
     private static readonly CancellationToken None = CancellationToken.None;
 
-    [Test]
+    [Test, FullTier]
     public async Task A_loop_volume_keeps_its_data_can_be_opened_while_the_node_is_down_and_is_empty_after_a_wipe()
     {
         Require.Root();

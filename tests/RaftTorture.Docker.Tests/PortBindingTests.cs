@@ -13,6 +13,7 @@ using RaftTorture.Worlds.Nodes;
 namespace RaftTorture.Docker.Tests;
 
 /// <summary>Tests nodes in user-defined containers, with the port bindings that are common with Testcontainers.</summary>
+[FullTier]
 public sealed class PortBindingTests
 {
     private const int Port = 7000;

@@ -2,12 +2,14 @@ using System.Net.Sockets;
 using RaftTorture.Docker.Leftovers;
 using RaftTorture.Docker.Nodes;
 using RaftTorture.Systems;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Docker.Tests;
 
 /// <summary>Tests the docker world on this machine's engine, for the case that the containers' addresses cannot be reached.</summary>
+[FullTier]
 public sealed class PublishedWorldTests
 {
     private static readonly CancellationToken None = CancellationToken.None;

@@ -7,6 +7,7 @@ using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Systems;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Nodes;
 
@@ -33,7 +34,7 @@ public sealed class VendorImageTests
     public void A_user_that_the_image_lacks_is_refused(string user, string message) =>
         Assert.That(() => ContainerUser.Resolve(user, Passwd, Groups), Throws.TypeOf<ClusterException>().With.Message.Contains(message));
 
-    [Test]
+    [Test, FullTier]
     public async Task A_restarted_node_finds_what_it_wrote_outside_its_disk_and_logs_each_line_once()
     {
         await using var rig = await Rig.OpenAsync(options => options);
@@ -45,7 +46,7 @@ public sealed class VendorImageTests
         Assert.That(File.ReadLines($"{rig.Folder}/node.log").Count(line => line == "started"), Is.EqualTo(2));
     }
 
-    [Test]
+    [Test, FullTier]
     public async Task A_non_root_user_can_write_to_the_configured_data_path_and_its_files_are_copied_back()
     {
         await using var rig = await Rig.OpenAsync(options =>
@@ -57,7 +58,7 @@ public sealed class VendorImageTests
         Assert.That(File.ReadAllText($"{rig.Folder}/nodes/n1/data/file"), Is.EqualTo("kept\n"));
     }
 
-    [Test]
+    [Test, FullTier]
     public async Task Disk_faults_are_refused_until_a_node_has_written_to_its_disk()
     {
         await using var rig = await Rig.OpenAsync(options => options with { AttacksData = true });
@@ -69,7 +70,7 @@ public sealed class VendorImageTests
         Assert.That(() => rig.World.VerifyDataAsync(None), Throws.Nothing);
     }
 
-    [Test]
+    [Test, FullTier]
     public async Task The_helper_container_sees_and_erases_the_files_of_a_plain_volume()
     {
         await using var rig = await Rig.OpenAsync(options => options, withHelper: true);

@@ -73,6 +73,7 @@ public sealed class BadTargetTests
         Assert.That(run.Part("processes"), Is.EqualTo("invalid"));
     }
 
+    [FullTier]
     [TestCase("docker", "the engine has no image raft-torture-tests/no-such-raft:1: docker pull raft-torture-tests/no-such-raft:1, or correct its name")]
     [TestCase("local", "there is no command that starts a node, only an image: use --world docker")]
     [UsesDockerEngine]

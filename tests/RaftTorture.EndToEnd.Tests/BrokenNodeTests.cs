@@ -3,7 +3,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>Tests <c>run</c> on mutants, which must not pass.</summary>
-[Platform("Linux", Reason = "pauses nodes and looks for processes in /proc")]
+[Platform("Linux", Reason = "pauses nodes and looks for processes in /proc"), FullTier]
 [Parallelizable]
 public class BrokenNodeTests
 {

@@ -5,7 +5,7 @@ using Tool = RaftTorture.EndToEnd.Tests.Machine.Program;
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>Tests what the nodes of <c>confined-compose.yaml</c> see in a lockstep test.</summary>
-[UsesDockerEngine]
+[UsesDockerEngine, FullTier]
 [Parallelizable]
 public sealed class ConfinedImageTests
 {

@@ -1,3 +1,4 @@
+using RaftTorture.TestKit;
 using Tool = RaftTorture.EndToEnd.Tests.Machine.Program;
 
 namespace RaftTorture.EndToEnd.Tests;

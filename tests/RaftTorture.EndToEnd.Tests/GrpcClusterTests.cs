@@ -5,7 +5,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>tiny-raft with Python's gRPC, both for clients and between nodes.</summary>
-[Parallelizable]
+[Parallelizable, FullTier]
 public class GrpcClusterTests : SweepFixture
 {
     [Test]

@@ -5,7 +5,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>Tests the packed tool as a user without the sources gets it, installed in an empty folder.</summary>
-[Parallelizable]
+[Parallelizable, FullTier]
 public class InstalledToolTests
 {
     /// <summary>Runs the reference node and one mutant, each in a child process of the tool.</summary>

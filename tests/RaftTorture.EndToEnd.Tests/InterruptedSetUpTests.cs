@@ -5,7 +5,7 @@ using RaftTorture.TestKit;
 
 namespace RaftTorture.EndToEnd.Tests;
 
-[Platform("Linux")]
+[Platform("Linux"), FullTier]
 [UsesDockerEngine]
 public sealed class InterruptedSetUpTests
 {

@@ -4,7 +4,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>Kills the harness with SIGKILL during a partition, while a clock is wrong and disks are mounted.</summary>
-[Platform("Linux")]
+[Platform("Linux"), FullTier]
 [UsesDockerEngine]
 [NonParallelizable] // Another run would clean up what this one must not leave behind.
 public sealed class KilledHarnessTests

@@ -1,7 +1,9 @@
+using RaftTorture.TestKit;
+
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>What matters on machines that forbid ptrace, or that run many clusters.</summary>
-[Parallelizable]
+[Parallelizable, FullTier]
 public class MachineLimitTests : SweepFixture
 {
     /// <summary>Runs its arguments under a seccomp filter that answers ptrace with EPERM, as some container runtimes do.</summary>

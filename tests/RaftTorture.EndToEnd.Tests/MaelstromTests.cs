@@ -1,9 +1,10 @@
 using System.Text.Json;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>Tests programs in other languages that speak only Maelstrom's protocol. One is correct, and one is not.</summary>
-[Platform("Linux", Reason = "the programs are scripts for Perl and Python")]
+[Platform("Linux", Reason = "the programs are scripts for Perl and Python"), FullTier]
 [Parallelizable(ParallelScope.All)]
 public sealed class MaelstromTests
 {

@@ -5,7 +5,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>Tests <c>run</c> in network namespaces, with and without root.</summary>
-[Platform("Linux", Reason = "network namespaces are Linux's")]
+[Platform("Linux", Reason = "network namespaces are Linux's"), FullTier]
 [Parallelizable, Order(3)]
 public class NetnsTests
 {

@@ -1,8 +1,9 @@
 using RaftTorture.Running.Files;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.EndToEnd.Tests;
 
-[Platform("Linux", Reason = "each node needs an address of its own on loopback")]
+[Platform("Linux", Reason = "each node needs an address of its own on loopback"), FullTier]
 [Parallelizable]
 public sealed class NodeEvidenceTests
 {

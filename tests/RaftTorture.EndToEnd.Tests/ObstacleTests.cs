@@ -3,7 +3,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>Tests copies of tiny-raft whose behaviour misleads <c>target check</c>, or keeps tests from being set up.</summary>
-[Parallelizable]
+[Parallelizable, FullTier]
 public class ObstacleTests : SweepFixture
 {
     private const string Client = """

@@ -4,6 +4,7 @@ using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 using RaftTorture.Testing;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.EndToEnd.Tests;
 
@@ -11,7 +12,7 @@ namespace RaftTorture.EndToEnd.Tests;
 /// Runs one plan in every possible way. The traces of the two nodes break election safety. The only client sees nothing wrong, unless a
 /// fault makes it switch to the other node.
 /// </summary>
-[Platform("Linux", Reason = "each node needs an address of its own on loopback")]
+[Platform("Linux", Reason = "each node needs an address of its own on loopback"), FullTier]
 [Parallelizable]
 public sealed class OneEngineTests
 {

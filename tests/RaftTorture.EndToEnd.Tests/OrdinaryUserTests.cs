@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.EndToEnd.Tests;
 
@@ -9,7 +10,7 @@ namespace RaftTorture.EndToEnd.Tests;
 /// Root without capabilities is no substitute, because it still owns the files in /proc. The harness and the runtime are copied, because
 /// <c>nobody</c> may not be able to read them where they are.
 /// </remarks>
-[Platform("Linux", Reason = "user namespaces")]
+[Platform("Linux", Reason = "user namespaces"), FullTier]
 [Parallelizable]
 public class OrdinaryUserTests
 {

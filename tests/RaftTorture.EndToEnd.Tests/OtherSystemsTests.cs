@@ -1,7 +1,9 @@
+using RaftTorture.TestKit;
+
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>Tests third-party systems: one that loses acknowledged writes, and one that does not.</summary>
-[Platform("Linux", Reason = "each node needs an address of its own")]
+[Platform("Linux", Reason = "each node needs an address of its own"), FullTier]
 [NonParallelizable] // Sentinels and JVMs have fixed times to find each other.
 public sealed class OtherSystemsTests
 {

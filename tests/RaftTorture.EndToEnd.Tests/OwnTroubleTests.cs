@@ -1,10 +1,11 @@
 using RaftTorture.Running;
 using RaftTorture.Running.Files;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>The limits of the harness and of its machine are never blamed on the system, and cost no verdict.</summary>
-[Parallelizable]
+[Parallelizable, FullTier]
 public class OwnTroubleTests : SweepFixture
 {
     private const string Start = "    arguments = parser.parse_args()\n";

@@ -3,7 +3,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>Tests a node that does not fsync (D01). No kill can reveal that, but a power cut of all nodes does.</summary>
-[Platform("Linux", Reason = "power cuts take loop devices")]
+[Platform("Linux", Reason = "power cuts take loop devices"), FullTier]
 [Parallelizable]
 public class PowerCutTests
 {

@@ -4,7 +4,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>End-to-end tests of the reference node, which must pass.</summary>
-[Platform("Linux", Reason = "pauses nodes and looks for processes in /proc")]
+[Platform("Linux", Reason = "pauses nodes and looks for processes in /proc"), FullTier]
 [Parallelizable, Order(4)]
 public class ReferenceNodeTests
 {

@@ -6,6 +6,7 @@ namespace RaftTorture.EndToEnd.Tests;
 /// <summary>
 /// <c>raft-torture retest</c> with real processes. <c>ReplayTests</c> and the <c>RetestTests</c> of campaigns have the details.
 /// </summary>
+[FullTier]
 public class RetestTests : SweepFixture
 {
     private const string Fsync = "os.fsync(self.file.fileno())";

@@ -1,9 +1,11 @@
+using RaftTorture.TestKit;
+
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>
 /// Tests quirks of real servers and clients. A correct system is not blamed, an untested one is not valid, and each message is accurate.
 /// </summary>
-[Platform("Linux", Reason = "each node needs an address of its own on loopback")]
+[Platform("Linux", Reason = "each node needs an address of its own on loopback"), FullTier]
 [Parallelizable(ParallelScope.All)]
 public sealed class ServerHabitTests
 {

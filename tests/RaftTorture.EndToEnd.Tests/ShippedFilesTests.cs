@@ -2,6 +2,7 @@ using System.Runtime.Versioning;
 using RaftTorture.Mutants;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.EndToEnd.Tests;
 
@@ -60,7 +61,7 @@ public sealed class ShippedFilesTests
         Assert.That(In("store"), Does.Not.Exist);
     }
 
-    [Test]
+    [Test, FullTier]
     public async Task The_chosen_program_runs_and_its_version_is_in_results_report_and_script()
     {
         Need.Program("etcd");

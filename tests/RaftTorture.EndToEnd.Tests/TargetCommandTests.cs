@@ -1,3 +1,5 @@
+using RaftTorture.TestKit;
+
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>
@@ -43,6 +45,7 @@ public sealed class TargetCommandTests
     [TearDown]
     public void Remove() => _folder.Delete(recursive: true);
 
+    [FullTier]
     [TestCase("etcd", "etcd")]
     [TestCase("dqlite-demo", "dqlite")]
     [TestCase("python3", "tiny-raft/tiny-raft.yaml")]
@@ -55,7 +58,7 @@ public sealed class TargetCommandTests
         Assert.That(output, Does.Contain("read of the last write").And.Contain("The target file works. "));
     }
 
-    [Test]
+    [Test, FullTier]
     public async Task A_mistake_in_a_target_file_is_reported_with_the_actual_response()
     {
         Need.Program("python3");
@@ -73,7 +76,7 @@ public sealed class TargetCommandTests
         Directory.GetParent(logs)!.Delete(recursive: true);
     }
 
-    [Test]
+    [Test, FullTier]
     public async Task A_short_target_file_passes_once_the_proposed_lines_are_added()
     {
         Need.Program("python3");
@@ -94,6 +97,7 @@ public sealed class TargetCommandTests
         Assert.That((await CheckAsync(file)).Output, Does.Contain("The target file works. "));
     }
 
+    [FullTier]
     [TestCase("{member.id}", true)]
     [TestCase("{member.number}", false)]
     public async Task Target_check_can_remove_and_add_a_node_through_a_client_program_only_with_a_new_member_id(string id, bool isRight)

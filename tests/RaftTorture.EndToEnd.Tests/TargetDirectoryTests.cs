@@ -1,7 +1,9 @@
+using RaftTorture.TestKit;
+
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>A system that keeps its data in a file with a relative path, as many do that were written for one machine.</summary>
-[Platform("Linux", Reason = "each node needs an address of its own on loopback")]
+[Platform("Linux", Reason = "each node needs an address of its own on loopback"), FullTier]
 [Parallelizable]
 public sealed class TargetDirectoryTests
 {

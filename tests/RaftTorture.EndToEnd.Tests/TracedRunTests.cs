@@ -5,7 +5,7 @@ namespace RaftTorture.EndToEnd.Tests;
 /// <summary>
 /// A run also checks the traces that its nodes write. Correct nodes pass, and for broken ones the violated guarantee is named.
 /// </summary>
-[Platform("Linux", Reason = "looks for processes in /proc")]
+[Platform("Linux", Reason = "looks for processes in /proc"), FullTier]
 [Parallelizable]
 public class TracedRunTests
 {

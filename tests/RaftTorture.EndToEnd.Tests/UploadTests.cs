@@ -4,7 +4,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>What the GitHub action uploads of a real validation or run.</summary>
-[Parallelizable]
+[Parallelizable, FullTier]
 public class UploadTests : SweepFixture
 {
     private const string Ordinary = "could not pass entry 7 to n3: authority mismatch: term 7 is older than term 9";

@@ -10,6 +10,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>Tests <c>raft-torture validate</c> with real processes. <c>ValidationTests</c> tests the schedule and the report.</summary>
+[FullTier]
 public class ValidateTests : SweepFixture
 {
     private static readonly JsonSerializerOptions Json =

@@ -5,7 +5,7 @@ using Tool = RaftTorture.EndToEnd.Tests.Machine.Program;
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>etcd in the image of <c>etcd-image.sh</c>, alone and in a Compose file.</summary>
-[UsesDockerEngine]
+[UsesDockerEngine, FullTier]
 [Parallelizable, Order(2)]
 public sealed class VendorClusterTests
 {

@@ -1,7 +1,9 @@
+using RaftTorture.TestKit;
+
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>Checks the log of a third-party system against what its clients saw, and its trace against the guarantees of Raft.</summary>
-[Platform("Linux", Reason = "each node needs an address of its own on loopback")]
+[Platform("Linux", Reason = "each node needs an address of its own on loopback"), FullTier]
 [Parallelizable]
 public sealed class WhiteBoxTests
 {

@@ -1,11 +1,12 @@
 using System.Diagnostics;
 using RaftTorture.Linux.Containers;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 
 namespace RaftTorture.Linux.Tests;
 
 /// <summary>Tests the container runtime without an engine, on an image whose only program creates a socket and prints the result.</summary>
-[Platform("Linux")]
+[Platform("Linux"), FullTier]
 public sealed class ContainerRuntimeTests
 {
     private const string Probe = """

@@ -4,11 +4,13 @@ using RaftTorture.Linux.Firewall;
 using RaftTorture.Linux.LinkProbes;
 using RaftTorture.Linux.Programs;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 
 namespace RaftTorture.Linux.Tests;
 
 /// <summary>Tests the firewall on a real bridge, with probes that are independent of it.</summary>
+[FullTier]
 public sealed class FirewallTests
 {
     private const int Port = 7000;

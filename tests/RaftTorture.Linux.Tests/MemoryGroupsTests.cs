@@ -1,9 +1,11 @@
 using System.Diagnostics;
 using RaftTorture.Linux.Memory;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 
 namespace RaftTorture.Linux.Tests;
 
+[FullTier]
 public sealed class MemoryGroupsTests
 {
     [Test]

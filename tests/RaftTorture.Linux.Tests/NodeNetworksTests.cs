@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using RaftTorture.Linux.LinkProbes;
 using RaftTorture.Linux.Programs;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 
 namespace RaftTorture.Linux.Tests;
@@ -10,7 +11,7 @@ public sealed class NodeNetworksTests
     /// <summary>The kernel does not replace an ARP entry that is younger than this (<c>locktime</c> in arp(7)).</summary>
     private static readonly TimeSpan MinimumAge = TimeSpan.FromSeconds(1.1);
 
-    [Test]
+    [Test, FullTier]
     public async Task A_node_that_exits_while_it_is_probed_is_probed_again_through_a_substitute_network()
     {
         await using var network = await BridgeNetwork.MakeAsync(2);
@@ -28,7 +29,7 @@ public sealed class NodeNetworksTests
         }
     }
 
-    [Test]
+    [Test, FullTier]
     public async Task Announcing_a_restarted_node_replaces_the_MAC_address_of_its_substitute()
     {
         await using var network = await BridgeNetwork.MakeAsync(3);

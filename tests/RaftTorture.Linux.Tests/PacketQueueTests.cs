@@ -5,11 +5,13 @@ using RaftTorture.Linux.Packets;
 using RaftTorture.Linux.Programs;
 using RaftTorture.Linux.Sysctls;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 
 namespace RaftTorture.Linux.Tests;
 
 /// <summary>Tests the packet queue on a real bridge, with probes that are independent of it. Bounds are six standard deviations.</summary>
+[FullTier]
 public sealed class PacketQueueTests
 {
     private const int Count = 400;

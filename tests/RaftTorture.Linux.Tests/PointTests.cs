@@ -104,7 +104,7 @@ public sealed class PointTests : IAsyncDisposable
         Assert.That(File.GetUnixFileMode(In("new")), Is.EqualTo(mode));
     }
 
-    [Test]
+    [Test, FullTier]
     public async Task After_a_creation_the_file_belongs_to_the_user_of_the_program()
     {
         Require.Root();

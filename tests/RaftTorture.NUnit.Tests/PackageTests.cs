@@ -9,6 +9,7 @@ namespace RaftTorture.NUnit.Tests;
 /// The packages in a user's test project, outside our repository and namespaces. It has the files of the folder <c>Consumer</c> and every
 /// C# sample of the packages' READMEs, and is built for net8.0 and net10.0.
 /// </summary>
+[FullTier]
 public sealed partial class PackageTests
 {
     private const string Testing = "harness/RaftTorture.Testing";

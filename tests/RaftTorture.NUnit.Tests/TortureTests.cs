@@ -48,7 +48,7 @@ public sealed class TortureTests
         Assert.That(await Torture.RunAsync(Raft(reportsLeader: true), plan), Is.Valid);
     }
 
-    [Test]
+    [Test, FullTier]
     public async Task A_raft_stays_linearizable_under_partitions_in_network_namespaces()
     {
         BeyondSdk.Need(() => OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "root on Linux", "run the tests as root");
@@ -56,7 +56,7 @@ public sealed class TortureTests
         Assert.That(await Torture.RunAsync(() => Raft(), Plan with { World = "netns", Nemesis = ["partition"] }), Is.Valid);
     }
 
-    [Test]
+    [Test, FullTier]
     public async Task A_voting_rule_is_tested_in_lockstep_if_the_status_has_a_term()
     {
         BeyondSdk.Need(() => OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "root on Linux", "run the tests as root");
@@ -189,7 +189,7 @@ public sealed class TortureTests
         Directory.Delete(directory, recursive: true);
     }
 
-    [Test]
+    [Test, FullTier]
     [UsesDockerEngine]
     public void A_container_needs_an_image_that_exists()
     {

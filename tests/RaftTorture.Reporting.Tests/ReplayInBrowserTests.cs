@@ -2,11 +2,13 @@ using Microsoft.Playwright;
 using RaftTorture.Reporting.Replay;
 using RaftTorture.Scenarios.Traces;
 using RaftTorture.Simulation.Lessons;
+using RaftTorture.TestKit;
 using static Microsoft.Playwright.Assertions;
 
 namespace RaftTorture.Reporting.Tests;
 
 /// <summary>Plays the lessons in a browser, and checks that the page shows what the simulator's nodes did.</summary>
+[FullTier]
 public class ReplayInBrowserTests
 {
     private static readonly string Page = ReplayPage.Render(

@@ -8,9 +8,11 @@ using RaftTorture.Reporting.Tests.Messages;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Traces;
 using RaftTorture.Simulation.Lessons;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Reporting.Tests;
 
+[FullTier]
 public class ReportInBrowserTests
 {
     private Browser _browser = null!;

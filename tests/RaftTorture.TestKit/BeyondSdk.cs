@@ -11,6 +11,8 @@ public static class BeyondSdk
 
     internal static bool IsOn => Environment.GetEnvironmentVariable(Variable) == "1";
 
+    internal static bool IsUnset => Environment.GetEnvironmentVariable(Variable) is null;
+
     /// <summary>The reason for skipping slow tests; null if they run.</summary>
     internal static string? WhyNotSlow => IsOn ? null : $"is slow: run it with {Variable}=1";
 
@@ -49,6 +51,40 @@ public sealed class SlowAttribute : NUnitAttribute, IApplyToTest
     {
         if (BeyondSdk.WhyNotSlow is { } reason)
             new IgnoreAttribute(reason).ApplyToTest(test);
+    }
+}
+
+/// <summary>A test or fixture that needs more than the SDK, so that plain <c>dotnet test</c> skips it.</summary>
+[AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
+public sealed class FullTierAttribute : NUnitAttribute, IApplyToTest
+{
+    public void ApplyToTest(Test test)
+    {
+        if (!BeyondSdk.IsOn)
+            new IgnoreAttribute("needs more than the SDK: run it with RAFTTORTURE_FULL=1").ApplyToTest(test);
+    }
+}
+
+/// <summary>Removes the skipped tests of an assembly, because <c>dotnet test</c> prints six lines for each.</summary>
+/// <remarks><c>.ci/run</c> sets the variable to 0 or 1, and so still counts them.</remarks>
+[AttributeUsage(AttributeTargets.Assembly)]
+public sealed class OmitSkippedTestsAttribute : NUnitAttribute, IApplyToTest
+{
+    public void ApplyToTest(Test test)
+    {
+        if (BeyondSdk.IsUnset)
+            Prune(test);
+    }
+
+    private static void Prune(ITest suite)
+    {
+        foreach (var test in suite.Tests.ToList())
+        {
+            if (test.IsSuite)
+                Prune(test);
+            if (test.RunState == RunState.Ignored || test is { IsSuite: true, HasChildren: false, RunState: RunState.Runnable })
+                suite.Tests.Remove(test);
+        }
     }
 }
 

@@ -39,6 +39,7 @@ internal sealed class DeadlineTests
     /// Each part of a check counts the items that it processes, so it checks the clock once per <see cref="Deadline.ItemsPerLook"/> items,
     /// however long the history is.
     /// </summary>
+    [FullTier]
     [TestCase("unique", "Pairing", "KeyCalls", "RegisterHistory", "RegisterColumns", "EffectiveOperations", "Chains", "Zones", "RadixSort")]
     [TestCase("unique", "UniqueValueRegister", "LinearizationVerifier", "Linearization")]
     [TestCase("unique, blind", "CasFailurePlacement", "RadixSort")]

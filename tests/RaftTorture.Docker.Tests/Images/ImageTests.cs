@@ -5,11 +5,13 @@ using DotNet.Testcontainers.Builders;
 using RaftTorture.Docker.Images;
 using RaftTorture.Docker.Leftovers;
 using RaftTorture.Systems.Reference;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 
 namespace RaftTorture.Docker.Tests.Images;
 
 /// <summary>Builds images on this machine's engine. Like those of a run, they are kept, so that the next test can reuse them.</summary>
+[FullTier]
 public sealed class ImageTests
 {
     private static readonly CancellationToken None = CancellationToken.None;

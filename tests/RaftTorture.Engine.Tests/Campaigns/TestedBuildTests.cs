@@ -5,7 +5,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.Engine.Tests.Campaigns;
 
 /// <summary>Tests which builds count as one, in a repository whose program is built into an ignored file.</summary>
-[Platform("Linux")]
+[Platform("Linux"), FullTier]
 public sealed class TestedBuildTests
 {
     private DirectoryInfo _folder = null!;

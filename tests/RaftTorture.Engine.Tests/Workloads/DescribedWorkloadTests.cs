@@ -13,7 +13,7 @@ namespace RaftTorture.Engine.Tests.Workloads;
 /// Real runs of <c>broker.py</c>. It serves only if its configuration file was written, the token was saved, and the step after each start
 /// has unsealed it.
 /// </summary>
-[Platform("Linux")]
+[Platform("Linux"), FullTier]
 public sealed class DescribedWorkloadTests : IDisposable
 {
     private static readonly string Broker =

@@ -1,5 +1,6 @@
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Clocks;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 
 namespace RaftTorture.Linux.Tests.Clocks;
@@ -7,6 +8,7 @@ namespace RaftTorture.Linux.Tests.Clocks;
 /// <summary>
 /// Tests clock faults on a Go program. It reads its clocks without the C library, so a preloaded library could not affect it.
 /// </summary>
+[FullTier]
 public sealed class EtcdClockTests
 {
     [TestCase(3600)]

@@ -1,6 +1,7 @@
 using RaftTorture.Linux.Clocks;
 using RaftTorture.Linux.Clocks.Faketime;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 
 namespace RaftTorture.Linux.Tests.Clocks;
@@ -14,7 +15,7 @@ public sealed class FaketimeTests
 
     private readonly ScriptedKernel _patches = new(request => request is TrySkew ? new Ability(true, "through its vDSO") : null);
 
-    [Test]
+    [Test, FullTier]
     public async Task Libfaketime_is_used_and_its_limits_are_reported_if_the_vdso_cannot_be_patched()
     {
         Require.Faketime();
@@ -27,7 +28,7 @@ public sealed class FaketimeTests
     public async Task The_vdso_is_preferred_if_it_can_be_patched() =>
         Assert.That(await ProbeAsync(_patches, ClockMethod.Auto, FaketimeLibrary.Installed), Is.EqualTo(new Ability(true, "through its vDSO")));
 
-    [Test]
+    [Test, FullTier]
     public async Task Libfaketime_can_be_chosen_explicitly()
     {
         Require.Faketime();

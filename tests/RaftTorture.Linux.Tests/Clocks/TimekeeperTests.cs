@@ -1,11 +1,12 @@
 using System.Diagnostics;
 using RaftTorture.Linux.Clocks;
 using RaftTorture.Lockstep;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 
 namespace RaftTorture.Linux.Tests.Clocks;
 
-[Platform("Linux", Reason = "ptrace and seccomp are Linux's")]
+[Platform("Linux", Reason = "ptrace and seccomp are Linux's"), FullTier]
 public sealed class TimekeeperTests
 {
     private const long Second = 1_000_000_000;

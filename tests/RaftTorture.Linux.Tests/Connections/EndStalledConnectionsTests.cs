@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Connections;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 
 namespace RaftTorture.Linux.Tests.Connections;
@@ -17,7 +18,7 @@ public sealed class EndStalledConnectionsTests
     public void Connections_are_closed_only_if_the_retransmission_timeout_can_be_long(string? longestPauseMs, bool mayBeStuck) =>
         Assert.That(EndStalledConnections.MayBeStuck(longestPauseMs), Is.EqualTo(mayBeStuck));
 
-    [Test]
+    [Test, FullTier]
     public async Task Only_the_connection_with_the_given_peer_is_closed()
     {
         Require.Root();

@@ -6,6 +6,7 @@ using RaftTorture.WorldKit;
 namespace RaftTorture.Linux.Tests.Disks;
 
 /// <summary>Tests the disks that a harness leaves behind when it is killed.</summary>
+[FullTier]
 public sealed class AbandonedDiskTests
 {
     private TemporaryDirectory _directory = null!;

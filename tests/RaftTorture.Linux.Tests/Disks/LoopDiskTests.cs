@@ -6,6 +6,7 @@ using RaftTorture.WorldKit;
 
 namespace RaftTorture.Linux.Tests.Disks;
 
+[FullTier]
 public sealed class LoopDiskTests
 {
     [Test]

@@ -8,6 +8,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.Simulation.Tests.Performance;
 
 /// <summary>Detects changes that make the reference node slower or send more messages, however noisy the machine is.</summary>
+[FullTier]
 public sealed class PerformanceTests
 {
     private static readonly Dictionary<string, double> Recorded = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Performance", "figures.txt"))

@@ -12,7 +12,7 @@ using static RaftTorture.Worlds.Tests.Lockstep.Http2ConnectionTests;
 namespace RaftTorture.Worlds.Tests.Lockstep;
 
 /// <summary>The test acts as both the client and the node. The node is on the loopback interface of its own namespace.</summary>
-[Platform("Linux", Reason = "network namespaces need Linux")]
+[Platform("Linux", Reason = "network namespaces need Linux"), FullTier]
 public sealed class ClientRelaysTests
 {
     private SocketLoop _loop;

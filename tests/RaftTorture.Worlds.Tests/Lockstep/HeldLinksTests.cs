@@ -2,12 +2,13 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using RaftTorture.Scenarios.Nodes;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Lockstep;
 
 namespace RaftTorture.Worlds.Tests.Lockstep;
 
-[Platform("Linux", Reason = "network namespaces need Linux")]
+[Platform("Linux", Reason = "network namespaces need Linux"), FullTier]
 public sealed class HeldLinksTests
 {
     private const int MiB = 1 << 20, Port = 7000;

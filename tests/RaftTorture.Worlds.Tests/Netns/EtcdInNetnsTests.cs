@@ -1,9 +1,10 @@
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Netns;
 
 namespace RaftTorture.Worlds.Tests.Netns;
 
-[Platform("Linux", Reason = "network namespaces need Linux")]
+[Platform("Linux", Reason = "network namespaces need Linux"), FullTier]
 public sealed class EtcdInNetnsTests
 {
     [Test]

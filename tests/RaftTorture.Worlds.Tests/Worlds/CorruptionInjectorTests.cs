@@ -2,13 +2,14 @@ using RaftTorture.Linux.Disks;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Systems;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Faults;
 using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Tests.Worlds;
 
-[Platform("Linux")]
+[Platform("Linux"), FullTier]
 public sealed class CorruptionInjectorTests
 {
     [Test]

@@ -2,12 +2,13 @@ using RaftTorture.Linux;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Faults;
 
 namespace RaftTorture.Worlds.Tests.Worlds;
 
-[Platform("Linux")]
+[Platform("Linux"), FullTier]
 public sealed class DiskInjectorTests
 {
     private const int DelayMs = 300;

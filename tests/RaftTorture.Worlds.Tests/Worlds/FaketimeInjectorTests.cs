@@ -5,6 +5,7 @@ using RaftTorture.Linux.Clocks.Faketime;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Faults;
 using RaftTorture.Worlds.Faults.Clocks;
@@ -14,6 +15,7 @@ namespace RaftTorture.Worlds.Tests.Worlds;
 /// <summary>
 /// Tests that clock faults through libfaketime are confirmed like those through the vDSO, and are not if they have no effect.
 /// </summary>
+[FullTier]
 public sealed class FaketimeInjectorTests
 {
     private static readonly Fault Hour = new Fault.BumpClock(["n1"], 3_600_000);

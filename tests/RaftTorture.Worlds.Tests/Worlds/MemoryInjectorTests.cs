@@ -3,6 +3,7 @@ using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Memory;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Faults;
 using RaftTorture.Worlds.Nodes;
@@ -10,6 +11,7 @@ using RaftTorture.Worlds.Nodes;
 namespace RaftTorture.Worlds.Tests.Worlds;
 
 /// <summary>Uses real control groups, which only root may create.</summary>
+[FullTier]
 public sealed class MemoryInjectorTests
 {
     [SetUp]

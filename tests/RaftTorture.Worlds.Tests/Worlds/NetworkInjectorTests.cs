@@ -4,6 +4,7 @@ using RaftTorture.Linux.LinkProbes;
 using RaftTorture.Linux.Programs;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds;
 using RaftTorture.Worlds.Faults;
@@ -14,6 +15,7 @@ namespace RaftTorture.Worlds.Tests.Worlds;
 /// <summary>
 /// Injects each partition and packet fault twice: once for real, when it must be confirmed, and once as a no-op, when it must not.
 /// </summary>
+[FullTier]
 public sealed class NetworkInjectorTests
 {
     private const int PeerPort = 7000;

@@ -3,6 +3,7 @@ using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Programs;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Faults;
 using static RaftTorture.Scenarios.Faults.PowerTail;
@@ -14,7 +15,7 @@ namespace RaftTorture.Worlds.Tests.Worlds;
 /// Each test begins with a durable file <c>a</c> of 100 <c>o</c> characters, which is open as <c>f</c>. The result <c>a=100o+50_</c> is
 /// that file with 50 zeros at its end.
 /// </remarks>
-[Platform("Linux")]
+[Platform("Linux"), FullTier]
 public sealed partial class PowerCutStateTests
 {
     private const string Append = "write(f, b'n' * 50)", AppendPages = "write(f, b'n' * 16000)";

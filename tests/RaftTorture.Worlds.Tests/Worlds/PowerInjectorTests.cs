@@ -13,6 +13,7 @@ namespace RaftTorture.Worlds.Tests.Worlds;
 [Platform("Linux")]
 public sealed class PowerInjectorTests
 {
+    [FullTier]
     [TestCase(PowerTail.Lost)]
     [TestCase(PowerTail.Torn)]
     public async Task A_power_cut_kills_the_node_and_loses_its_unsynced_data(PowerTail tail)
@@ -26,7 +27,7 @@ public sealed class PowerInjectorTests
         Assert.That(File.Exists(rig.PathOf("unflushed")) ? await File.ReadAllTextAsync(rig.PathOf("unflushed")) : "", Is.Empty);
     }
 
-    [Test]
+    [Test, FullTier]
     public async Task A_power_cut_is_confirmed_although_another_namespace_has_a_copy_of_the_mount()
     {
         await using var rig = await DiskRig.StartAsync();
@@ -44,7 +45,7 @@ public sealed class PowerInjectorTests
         Assert.That(effect.Confirmed, Is.True, effect.Evidence);
     }
 
-    [Test]
+    [Test, FullTier]
     public async Task A_node_is_killed_before_its_disk_is_shut_down_so_it_cannot_acknowledge_a_lost_fsync()
     {
         await using var rig = await DiskRig.StartAsync();
@@ -55,7 +56,7 @@ public sealed class PowerInjectorTests
         Assert.That(effect.Confirmed, Is.True, effect.Evidence);
     }
 
-    [Test]
+    [Test, FullTier]
     public async Task A_node_restarts_when_the_power_is_restored()
     {
         await using var rig = await DiskRig.StartAsync();
@@ -65,7 +66,7 @@ public sealed class PowerInjectorTests
         Assert.That(rig.Node.Process!.IsAlive, Is.True);
     }
 
-    [Test]
+    [Test, FullTier]
     public async Task A_power_cut_that_loses_the_fsynced_marker_file_is_not_confirmed()
     {
         await using var rig = await DiskRig.StartAsync();
@@ -76,7 +77,7 @@ public sealed class PowerInjectorTests
         Assert.That(effect, Has.Property("Confirmed").False.And.Property("Evidence").Contains("the fsynced marker file is lost"));
     }
 
-    [Test]
+    [Test, FullTier]
     public async Task A_power_cut_that_loses_nothing_is_not_confirmed()
     {
         await using var rig = await DiskRig.StartAsync(typeof(ShutDownFilesystem));

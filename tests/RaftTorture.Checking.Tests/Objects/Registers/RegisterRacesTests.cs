@@ -53,7 +53,7 @@ internal sealed class RegisterRacesTests
     }
 
     /// <summary>With few values and many unknown outcomes, a wrong choice may show only thousands of operations later.</summary>
-    [Test]
+    [Test, FullTier]
     public void Beam_search_finds_orders_in_few_steps_where_depth_first_search_does_not()
     {
         BeyondSdk.SkipUnlessOn("seconds of processor time");
