@@ -167,6 +167,7 @@ public static class TrendFile
     /// <summary>Keeps two campaigns from replacing the file at once, which would lose one of them.</summary>
     private static FileStream Lock(FileInfo file)
     {
+        const int heldOnLinux = 11, heldOnMac = 35, heldOnWindows = unchecked((int)0x80070020);
         var (path, until) = (Path.Combine(file.DirectoryName!, $".{file.Name}.raft-torture-lock"), DateTime.UtcNow + MaxLockWait);
         while (true)
         {
@@ -174,7 +175,7 @@ public static class TrendFile
             {
                 return new(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose);
             }
-            catch (IOException) when (File.Exists(path) && DateTime.UtcNow < until)
+            catch (IOException refused) when (refused.HResult is heldOnLinux or heldOnMac or heldOnWindows && DateTime.UtcNow < until)
             {
                 Thread.Sleep(TimeSpan.FromSeconds(0.05));
             }
