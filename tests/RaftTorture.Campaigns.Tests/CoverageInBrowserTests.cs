@@ -4,12 +4,13 @@ using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Tests;
+using RaftTorture.TestKit;
 using static Microsoft.Playwright.Assertions;
 
 namespace RaftTorture.Campaigns.Tests;
 
 /// <summary>Reads the picture of a validation in a browser, by keyboard alone.</summary>
-[TestFixture(1300), TestFixture(400)]
+[TestFixture(1300), TestFixture(400), FullTier]
 public class CoverageInBrowserTests(int width) : ValidationFixture
 {
     private const string Partly = "catch-up/far-behind", Complete = "transfer/equal", Skipped = "members/join";

@@ -7,7 +7,7 @@ using RaftTorture.WorldKit;
 namespace RaftTorture.Linux.Tests.Clocks;
 
 /// <summary>The tracer cannot patch the clocks of a 32-bit program.</summary>
-[Platform("Linux", Reason = "ptrace and seccomp are Linux's")]
+[Platform("Linux", Reason = "ptrace and seccomp are Linux's"), FullTier]
 public sealed class UnpatchedProgramTests
 {
     private const string ExitWith7 = ".globl _start; _start: mov $1, %eax; mov $7, %ebx; int $0x80\n";
