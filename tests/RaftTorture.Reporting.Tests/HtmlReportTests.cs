@@ -76,12 +76,4 @@ public class HtmlReportTests
 
         Assert.That(second, Is.EqualTo(first));
     }
-
-    [Test]
-    public void A_template_slot_in_a_value_stays_text()
-    {
-        var run = SyntheticRun.Of(operations: 50) with { Verdict = new Verdict("all", Validity.Valid, "{{script}}") };
-
-        Assert.That(HtmlReport.Render(run), Does.Contain("""<p class="sentence">{{script}}</p>"""));
-    }
 }

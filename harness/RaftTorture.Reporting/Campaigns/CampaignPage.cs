@@ -22,17 +22,12 @@ public static class CampaignPage
         var lives = trend.Findings;
         var findings = FindingsSection.Render(outcome, lives);
         (string, string)[] links = [("#findings", "Findings"), ("#tested", "What was tested"), ("#trend", "Trend")];
-        return PageTemplate.Overview(
+        var header = Header(outcome, Changes(FindingsSection.Current(outcome, lives)), trend.Nights);
+        return PageTemplate.Render(
             $"{VerdictWords.Symbol(outcome.Validity)} {outcome.Plan.Name} · campaign",
             links.Skip(findings == Html.Empty ? 1 : 0),
-            PageScript.Overview,
-            Html.Concat(
-            [
-                Header(outcome, Changes(FindingsSection.Current(outcome, lives)), trend.Nights),
-                findings,
-                TestedSection.Render(outcome),
-                TrendSection.Render(trend.Nights, lives),
-            ]));
+            PageTemplate.OverviewFiles,
+            Html.Of($"<main>{header}{findings}{TestedSection.Render(outcome)}{TrendSection.Render(trend.Nights, lives)}</main>"));
     }
 
     /// <summary>A link to the report of a run, or to its results if there are no reports; only the text if it has no files.</summary>
@@ -46,20 +41,14 @@ public static class CampaignPage
 
     private static Html Header(CampaignSummary outcome, string changes, IReadOnlyList<TrendPoint> trend)
     {
-        var (validity, reservations) = (outcome.Validity, Reservations(outcome));
+        var reservations = Reservations(outcome);
         var shard = outcome.Shard == Shard.Whole ? "" : $" · shard {outcome.Shard}";
         var time = trend is [.., var last] ? $" · {last.Time}" : "";
-        return Html.Of(
-            $"""
-            <header class="verdict {VerdictWords.Word(validity)}">
-              <p class="eyebrow">{outcome.Plan.Name} · campaign{shard}{time}</p>
-              <h1><span class="symbol" aria-hidden="true">{VerdictWords.Symbol(validity)}</span> {VerdictWords.Word(validity)}</h1>
-              <p class="sentence">{outcome.Summary}</p>
-              {(changes.Length == 0 ? Html.Empty : Html.Of($"<p class=\"moment\">Findings: {changes}.</p>"))}
-              {(reservations.Length == 0 ? Html.Empty : Html.Of($"<ul>{reservations.Select(line => Html.Of($"<li>{line}</li>"))}</ul>"))}
-            </header>
-
-            """);
+        return PageTemplate.Header($"{outcome.Plan.Name} · campaign{shard}{time}", outcome.Validity, outcome.Summary, Html.Concat(
+        [
+            changes.Length == 0 ? Html.Empty : Html.Of($"<p class=\"moment\">Findings: {changes}.</p>"),
+            reservations.Length == 0 ? Html.Empty : Html.Of($"<ul>{reservations.Select(line => Html.Of($"<li>{line}</li>"))}</ul>"),
+        ]));
     }
 
     /// <summary>Such as "1 new, 2 ongoing".</summary>

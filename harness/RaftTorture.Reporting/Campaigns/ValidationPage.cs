@@ -30,16 +30,13 @@ internal static class ValidationPage
         ];
         var picture = new CoveragePicture(news);
         Html[] entries = [.. outcome.Entries.Select((entry, n) => Entry(n + 1, entry, news, loadTest))];
-        return PageTemplate.Overview($"{VerdictWords.Symbol(validity)} {plan.Systems[0]} · {command}", [], PageScript.Overview, Html.Of(
+        var baselineNote = news.BaselineNote is { } note ? Html.Of($"<p class=\"hint\">{note}</p>") : Html.Empty;
+        var changes = Html.Of($"{news.Changes.Select(change => Changed(change, outcome))}{baselineNote}");
+        var title = $"{VerdictWords.Symbol(validity)} {plan.Systems[0]} · {command}";
+        return PageTemplate.Render(title, links: [], PageTemplate.OverviewFiles, Html.Of(
             $"""
-            <div class="answer">
-            <header class="verdict {VerdictWords.Word(validity)}">
-              <p class="eyebrow">{string.Join(" · ", facts.OfType<string>())}</p>
-              <h1><span class="symbol" aria-hidden="true">{VerdictWords.Symbol(validity)}</span> {VerdictWords.Word(validity)}</h1>
-              <p class="sentence">{outcome.Summary}</p>
-              {news.Changes.Select(change => Changed(change, outcome))}
-              {(news.BaselineNote is { } note ? Html.Of($"<p class=\"hint\">{note}</p>") : Html.Empty)}
-            </header>
+            <main class="answer">
+            {PageTemplate.Header(string.Join(" · ", facts.OfType<string>()), validity, outcome.Summary, changes)}
             {picture.Render()}
             {Section("Target check", Listing(outcome.Coverage.CheckLines))}
             {Section("Retest", [.. outcome.Retests.Where(_ => outcome.IsRetest).Select(Retested)])}
@@ -51,7 +48,7 @@ internal static class ValidationPage
             {Section("Tested", [.. ValidationText.Tested(outcome.Coverage).Select(each => Tested(outcome, picture, each))])}
             {Section(ValidationText.GapsHeading, Gaps(outcome))}
             {(trend.Count < 2 ? Html.Empty : Fold(Html.Of($"Trend of {trend.Count} validations"), TrendSection.Render(trend, lives)))}
-            </div>
+            </main>
             """));
     }
 

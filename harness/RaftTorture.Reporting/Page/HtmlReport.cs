@@ -10,11 +10,7 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Page;
 
-/// <summary><c>report.html</c>: one page without external files.</summary>
-/// <remarks>
-/// Its content security policy allows only the page's own script, identified by its hash, and no requests. Even if text from a history
-/// became markup by mistake, it could not run.
-/// </remarks>
+/// <summary><c>report.html</c> of a run.</summary>
 public static class HtmlReport
 {
     /// <summary>The page as text, to be saved as UTF-8.</summary>
@@ -48,35 +44,25 @@ public static class HtmlReport
         Parallel.Invoke(
             () => timeline = TimelineSection.Render(summary),
             () => charts = isTrial ? Html.Empty : ChartsSection.Render(summary, resources ?? []));
-        var script = PageScript.Of(["page.js", "packed.js", .. PageScript.Timeline, .. PageScript.Replay, "report.js"]);
-        return PageTemplate.Fill("report.html", slot => slot switch
-        {
-            "title" => Html.Of($"{VerdictWords.Symbol(record.Verdict.Validity)} {VerdictSection.NameOf(summary)}"),
-            "script-hash" => Html.Trusted(script.Hash),
-            "style" => Html.Trusted(PageResource.Read("report.css") + PageResource.Read("replay.css")),
-            "verdict" => VerdictSection.Render(summary, hasReplay: replayData is not null, hasLogs: logs.Count > 0),
-            "related" => Html.Concat([.. (related ?? []).Select(link => Html.Of($"""<a href="{link.Address}"><b>{link.Text}</b></a> """))]),
-            "load-links" => isTrial
-                ? Html.Empty
-                : Html.Of($"""<a href="#facts">Figures</a> <a href="#charts">Charts</a> <a href="#availability">Availability</a> """),
-            "facts" => isTrial ? FactsSection.RenderTrial(summary) : FactsSection.Render(summary),
-            "story-link" => record.Moves.IsEmpty ? Html.Empty : Html.Of($"""<a href="#story">Steps</a> """),
-            "story" => StorySection.Render(record),
-            "checkers" => CheckersSection.Render(summary),
-            "logs-link" => logs.Count == 0 ? Html.Empty : Html.Of($"""<a href="#logs">Node logs</a> """),
-            "logs" => LogsSection.Render(logs, moment?.AtNs ?? 0, moment?.Node),
-            "repeats-link" => repeats is null or [] ? Html.Empty : Html.Of($"""<a href="#repeats">Repeated lines</a> """),
-            "repeats" => RepeatedLinesSection.Render(repeats ?? []),
-            "charts" => charts,
-            "availability" => isTrial ? Html.Empty : AvailabilitySection.Render(summary),
-            "replay-link" => replayData is null ? Html.Empty : Html.Of($"""<a href="#watch">Replay</a> """),
-            "replay" => ReplaySection.Render(replayData),
-            "timeline" => timeline,
-            "run-links" => isRun ? Html.Of($"""<a href="#faults">Faults</a> <a href="#phases">Phases</a>""") : Html.Empty,
-            "faults" => isRun ? ReceiptsSection.Render(summary) : Html.Empty,
-            "phases" => isRun ? PhasesSection.Render(summary) : Html.Empty,
-            "script" => Html.Trusted(script.Text),
-            _ => throw new InvalidOperationException($"report.html has an unknown slot: {slot}"),
-        });
+        (string Address, string Name, Html Content)[] sections =
+        [
+            ("#story", "Steps", StorySection.Render(record)),
+            ("#checkers", "Checkers", CheckersSection.Render(summary)),
+            ("#logs", "Node logs", LogsSection.Render(logs, moment?.AtNs ?? 0, moment?.Node)),
+            ("#repeats", "Repeated lines", RepeatedLinesSection.Render(repeats ?? [])),
+            isTrial ? ("#facts", "Repeat", FactsSection.RenderTrial(summary)) : ("#facts", "Figures", FactsSection.Render(summary)),
+            ("#charts", "Charts", charts),
+            ("#availability", "Availability", isTrial ? Html.Empty : AvailabilitySection.Render(summary)),
+            ("#timeline", "Timeline", timeline),
+            ("#watch", "Replay", ReplaySection.Render(replayData)),
+            ("#faults", "Faults", isRun ? ReceiptsSection.Render(summary) : Html.Empty),
+            ("#phases", "Phases", isRun ? PhasesSection.Render(summary) : Html.Empty),
+        ];
+        var header = VerdictSection.Render(summary, hasReplay: replayData is not null, hasLogs: logs.Count > 0);
+        return PageTemplate.Render(
+            $"{VerdictWords.Symbol(record.Verdict.Validity)} {VerdictSection.NameOf(summary)}",
+            [.. related ?? [], .. sections.Where(each => each.Content != Html.Empty).Select(each => (each.Address, each.Name))],
+            ["page.js", .. PageTemplate.ReplayFiles, .. PageTemplate.TimelineFiles, "report.js"],
+            Html.Of($"<main>{header}{sections.Select(each => each.Content)}</main>"));
     }
 }

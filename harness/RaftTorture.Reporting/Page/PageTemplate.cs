@@ -1,60 +1,77 @@
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.RegularExpressions;
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Markup;
+using RaftTorture.Reporting.Summaries;
 
 namespace RaftTorture.Reporting.Page;
 
-/// <summary>Fills the slots of a page, <c>{{name}}</c>.</summary>
-public static partial class PageTemplate
+/// <summary>The frame of every page. A page is one file, with its styles and its script.</summary>
+/// <remarks>
+/// Its content security policy allows only that script, identified by its hash, and no requests. Even if text from a history became markup
+/// by mistake, it could not run.
+/// </remarks>
+public static class PageTemplate
 {
-    /// <summary>Replaces all slots in one pass, so that text in a slot is not searched for further slots.</summary>
-    public static string Fill(string file, Func<string, Html> slot) =>
-        Slot().Replace(PageResource.Read(file), match => slot(match.Groups[1].Value).ToString());
+    /// <summary>The files of a page that has neither a timeline nor a replay.</summary>
+    public static readonly string[] OverviewFiles = ["overview.css", "page.js", "coverage.js"];
 
-    /// <summary>A page in the design of a run's report: that of a campaign, of a lockstep search, or of the store.</summary>
+    public static readonly string[] TimelineFiles =
+        ["operations.js", "window.js", "painter.js", "timeline.js", "hands.js", "keys.js", "controls.js"];
+
+    public static readonly string[] ReplayFiles =
+    [
+        "replay.css", "packed.js", "recording.js", "pace.js", "words.js", "walls.js", "clients.js", "stage.js", "logs.js", "stripe.js",
+        "player.js", "open.js",
+    ];
+
     /// <param name="links">The addresses and names of the navigation.</param>
-    /// <param name="script">Null for a page that runs none.</param>
-    public static string Overview(string title, IEnumerable<(string Address, string Name)> links, PageScript? script, Html main) =>
-        Fill("overview.html", slot => slot switch
-        {
-            "title" => Html.Of($"{title}"),
-            "style" => Html.Trusted(PageResource.Read("report.css") + PageResource.Read("overview.css")),
-            "nav" => Html.Concat(links.Select(link => Html.Of($"""<a href="{link.Address}">{link.Name}</a> """))),
-            "main" => main,
-            "script-source" => Html.Trusted(script is null ? "'none'" : $"'sha256-{script.Hash}'"),
-            "script" => Html.Trusted(script is null ? "" : $"<script type=\"module\">{script.Text}</script>"),
-            _ => throw new InvalidOperationException($"overview.html has an unknown slot: {slot}"),
-        });
+    /// <param name="files">The style sheets besides <c>report.css</c>, and the scripts.</param>
+    /// <param name="main">The element <c>main</c>.</param>
+    public static string Render(string title, IEnumerable<(string Address, string Name)> links, string[] files, Html main)
+    {
+        var texts = files.Prepend("report.css").ToLookup(Path.GetExtension, PageResource.Read);
+        var script = $"'use strict';\n{string.Concat(texts[".js"])}";
+        var hash = Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(script)));
+        var policy = $"default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-{hash}'; base-uri 'none'; form-action 'self'";
+        return Html.Of(
+            $"""
+            <!DOCTYPE html>
+            <html lang="en">
+            <head>
+            <meta charset="utf-8">
+            <meta name="viewport" content="width=device-width, initial-scale=1">
+            <meta name="color-scheme" content="light dark">
+            <meta http-equiv="Content-Security-Policy" content="{Html.Trusted(policy)}">
+            <title>{title}</title>
+            <style>{Html.Trusted(string.Concat(texts[".css"]))}</style>
+            </head>
+            <body>
+            <nav aria-label="Sections">{links.Select(link => Html.Of($"<a href=\"{link.Address}\">{link.Name}</a> "))}</nav>
+            {main}
+            {Html.Trusted(texts.Contains(".js") ? $"<script type=\"text/javascript\">{script}</script>" : "")}
+            </body>
+            </html>
+
+            """).ToString();
+    }
+
+    /// <summary>The header with which every report opens.</summary>
+    /// <param name="subject">What was tested.</param>
+    public static Html Header(string subject, Validity validity, string sentence, Html details) => Html.Of(
+        $"""
+        <header class="verdict {VerdictWords.Word(validity)}">
+          <p class="eyebrow">{subject}</p>
+          <h1><span class="symbol" aria-hidden="true">{VerdictWords.Symbol(validity)}</span> {VerdictWords.Word(validity)}</h1>
+          <p class="sentence">{sentence}</p>
+          {details}
+        </header>
+
+        """);
 
     /// <summary>A path as the address of a link. Names may contain any character that a file system allows.</summary>
     public static string Address(string path) =>
         string.Join('/', path.Split('/', Path.DirectorySeparatorChar).Select(Uri.EscapeDataString));
-
-    [GeneratedRegex(@"\{\{([a-z-]+)\}\}")]
-    private static partial Regex Slot();
-}
-
-/// <summary>The script of a page, joined from several files.</summary>
-/// <param name="Text">The exact text of the script element.</param>
-/// <param name="Hash">The hash that the page's content security policy allows.</param>
-public sealed record PageScript(string Text, string Hash)
-{
-    /// <summary>The files of the replay.</summary>
-    public static readonly IReadOnlyList<string> Replay =
-        ["recording.js", "pace.js", "words.js", "walls.js", "clients.js", "stage.js", "logs.js", "stripe.js", "player.js", "open.js"];
-
-    /// <summary>The files of the timeline.</summary>
-    public static readonly IReadOnlyList<string> Timeline = ["operations.js", "window.js", "painter.js", "timeline.js", "hands.js", "keys.js", "controls.js"];
-
-    /// <summary>The script of a report that has neither a timeline nor a replay.</summary>
-    public static PageScript Overview => Of("page.js", "coverage.js");
-
-    public static PageScript Of(params IEnumerable<string> files)
-    {
-        var text = $"'use strict';\n{string.Concat(files.Select(PageResource.Read))}";
-        return new PageScript(text, Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(text))));
-    }
 }
 
 /// <summary>Reads files that are embedded in the assembly.</summary>

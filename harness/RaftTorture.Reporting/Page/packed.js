@@ -28,3 +28,13 @@ function readColumns(bytes, at) {
   }
   return columns;
 }
+
+// The number of items that are not after a moment. They must be sorted by their time.
+function upTo(items, moment, timeOf = time => time) {
+  let [low, high] = [0, items.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (timeOf(items[middle]) <= moment) low = middle + 1; else high = middle;
+  }
+  return low;
+}

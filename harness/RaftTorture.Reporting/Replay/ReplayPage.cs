@@ -21,21 +21,20 @@ public static class ReplayPage
     /// <param name="recordings">Names and data. The names are shown only if there are several.</param>
     public static string Render(string title, ReplayStory? story, params IReadOnlyList<(string Name, ReplayData Data)> recordings)
     {
-        var script = PageScript.Of(["packed.js", .. PageScript.Replay, "start.js"]);
-        return PageTemplate.Fill("replay.html", slot => slot switch
-        {
-            "title" => Html.Of($"{title}"),
-            "script-hash" => Html.Trusted(script.Hash),
-            "script" => Html.Trusted(script.Text),
-            "style" => Html.Trusted(PageResource.Read("report.css") + PageResource.Read("replay.css")),
-            "chooser" => recordings.Count > 1 ? Chooser(recordings) : Html.Empty,
-            "moment" => story is null ? Html.Empty : Html.Of($" data-moment=\"{story.MomentUs}\""),
-            "headline" => story is null ? Html.Empty : Html.Of($"<div class=\"headline\">{story.Headline.Select(line => Html.Of($"<p>{line}</p>"))}</div>"),
-            "steps" => story is null ? Html.Empty : Html.Of($"<h2>The whole run</h2>\n<pre class=\"steps\" tabindex=\"0\">{story.Steps.Select(line => Html.Of($"{line}\n"))}</pre>"),
-            "player" => Html.Trusted(PageResource.Read("player.html")),
-            "recordings" => Html.Concat(recordings.Select((recording, n) => recording.Data.Render(Id(n)))),
-            _ => throw new InvalidOperationException($"replay.html has an unknown slot: {slot}"),
-        });
+        var moment = story is null ? Html.Empty : Html.Of($" data-moment=\"{story.MomentUs}\"");
+        var headline = story?.Headline.Select(line => Html.Of($"<p>{line}</p>"));
+        var steps = story?.Steps.Select(line => Html.Of($"{line}\n"));
+        return PageTemplate.Render(title, links: [], [.. PageTemplate.ReplayFiles, "start.js"], Html.Of(
+            $"""
+            <main{moment}>
+            <h1>{title}</h1>
+            {(headline is null ? Html.Empty : Html.Of($"<div class=\"headline\">{headline}</div>"))}
+            {(recordings.Count > 1 ? Chooser(recordings) : Html.Empty)}
+            {Html.Trusted(PageResource.Read("player.html"))}
+            {(steps is null ? Html.Empty : Html.Of($"<h2>The whole run</h2>\n<pre class=\"steps\" tabindex=\"0\">{steps}</pre>"))}
+            {recordings.Select((recording, n) => recording.Data.Render(Id(n)))}
+            </main>
+            """));
     }
 
     private static Html Chooser(IReadOnlyList<(string Name, ReplayData Data)> recordings)

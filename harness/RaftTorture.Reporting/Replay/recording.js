@@ -143,24 +143,9 @@ function rowsOf(rows, node) {
   return own;
 }
 
-// The number of sorted times that are not after a moment.
-function upTo(times, moment) {
-  let [low, high] = [0, times.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (times[middle] <= moment) low = middle + 1; else high = middle;
-  }
-  return low;
-}
-
 // The index of the last row that is not after a moment; −1 if there is none.
 function lastAt(rows, times, moment) {
-  let [low, high] = [0, rows.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (times[rows[middle]] <= moment) low = middle + 1; else high = middle;
-  }
-  return low - 1;
+  return upTo(rows, moment, row => times[row]) - 1;
 }
 
 function median(numbers) {

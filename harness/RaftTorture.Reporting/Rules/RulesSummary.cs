@@ -108,14 +108,11 @@ internal static class RulesPage
         var validity = record.Verdict.Validity;
         var (heading, subject, why) = rows[0] is RuleRow ? ("Rules", "rule", "why") : ("Activities", "activity", "what was tried");
         var title = $"{VerdictWords.Symbol(validity)} {record.Plan.Name}";
-        return PageTemplate.Overview(title, [.. related, ("#rules", heading)], PageScript.Overview, Html.Of(
+        var facts = Html.Of($"<ul>{record.Verdict.Facts.Select(fact => Html.Of($"<li>{fact.Key}: {fact.Value}</li>"))}</ul>");
+        return PageTemplate.Render(title, [.. related, ("#rules", heading)], PageTemplate.OverviewFiles, Html.Of(
             $"""
-            <header class="verdict {VerdictWords.Word(validity)}">
-              <p class="eyebrow">{record.Plan.Name}</p>
-              <h1><span class="symbol" aria-hidden="true">{VerdictWords.Symbol(validity)}</span> {VerdictWords.Word(validity)}</h1>
-              <p class="sentence">{record.Verdict.Summary}</p>
-              <ul>{record.Verdict.Facts.Select(fact => Html.Of($"<li>{fact.Key}: {fact.Value}</li>"))}</ul>
-            </header>
+            <main>
+            {PageTemplate.Header(record.Plan.Name, validity, record.Verdict.Summary, facts)}
             {RulesSummary.Failed(rows).Select(Finding)}
             <section id="rules">
               <h2>{heading}</h2>
@@ -124,6 +121,7 @@ internal static class RulesPage
                 <tbody>{RulesSummary.InTable(rows).Select(Row)}</tbody>
               </table>
             </section>
+            </main>
             """));
     }
 

@@ -3,6 +3,7 @@ using RaftTorture.Checking.Results;
 using RaftTorture.Reporting.Charts;
 using RaftTorture.Reporting.Incidents;
 using RaftTorture.Reporting.Markup;
+using RaftTorture.Reporting.Page;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Violations;
@@ -18,20 +19,15 @@ public static class VerdictSection
     {
         var verdict = summary.Record.Verdict;
         var (headline, incidents) = (Headline.Create(summary.Record), summary.Record.Incidents);
-        var word = VerdictWords.Word(verdict.Validity);
-        return Html.Of(
-            $"""
-            <header class="verdict {word}">
-              <p class="eyebrow">{NameOf(summary)}</p>
-              <h1><span class="symbol" aria-hidden="true">{VerdictWords.Symbol(verdict.Validity)}</span> {word}</h1>
-              <p class="sentence">{headline.Lead}</p>
-              {Pictures(summary)}
-              {(incidents is [var first, ..] ? IncidentViews.Page(first, Example(headline)) : Moment(summary, headline))}
-              {Links(verdict, hasReplay, hasLogs)}
-              {IncidentViews.Later(incidents)}
-            </header>
-            {(verdict.Validity == Validity.Valid ? Tested(summary) : Html.Empty)}
-            """);
+        var details = Html.Concat(
+        [
+            Pictures(summary),
+            incidents is [var first, ..] ? IncidentViews.Page(first, Example(headline)) : Moment(summary, headline),
+            Links(verdict, hasReplay, hasLogs),
+            IncidentViews.Later(incidents),
+        ]);
+        var header = PageTemplate.Header(NameOf(summary), verdict.Validity, headline.Lead, details);
+        return Html.Concat([header, verdict.Validity == Validity.Valid ? Tested(summary) : Html.Empty]);
     }
 
     /// <summary>Names the test. The default name of a run already ends with its workload.</summary>

@@ -103,7 +103,7 @@ public static class StorePage
         """);
 
     private static string Frame(string title, (string, string)[] links, Html body) =>
-        PageTemplate.Overview($"{title} · RaftTorture", links, script: null, Html.Of($"<h1>{title}</h1>{body}"));
+        PageTemplate.Render($"{title} · RaftTorture", links, ["overview.css"], Html.Of($"<main><h1>{title}</h1>{body}</main>"));
 }
 
 /// <summary>Selects runs. An empty field matches all.</summary>

@@ -50,12 +50,7 @@ class Operations {
 
   // The index of the first operation in a row that starts after a time.
   after(row, time) {
-    let [low, high] = [0, row.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.start[row[middle]] <= time) low = middle + 1; else high = middle;
-    }
-    return low;
+    return upTo(row, time, n => this.start[n]);
   }
 
   // The operation that an event of the history started or ended; −1 if there is none.
