@@ -24,7 +24,8 @@ internal sealed class CoverageCells(ValidationNews news)
             { HasWarning: true } => CellState.Warned,
             _ => classes?.Covered < classes?.All ? CellState.Partly : CellState.Passed,
         };
-        return new(item.Name, Fault: null, state, item.Why) { Classes = classes, Findings = findings };
+        var why = _outcome.WhyNotTested(method, item.Name) ?? item.Why;
+        return new(item.Name, Fault: null, state, why) { Classes = classes, Findings = findings };
     }
 
     /// <summary>Returns a cell for each kind of fault that an activity can have, in the order of the catalog.</summary>
@@ -47,7 +48,8 @@ internal sealed class CoverageCells(ValidationNews news)
             }
             else if (classes is not null)
             {
-                yield return new(activity.Name, fault, StateOf(classes), WhyNot(activity, classes)) { Classes = classes };
+                var why = _outcome.WhyNotTested(Method.Fuzz, activity.Name, fault);
+                yield return new(activity.Name, fault, StateOf(classes), why) { Classes = classes };
             }
         }
     }
@@ -64,10 +66,6 @@ internal sealed class CoverageCells(ValidationNews news)
         from each in finding.Occurrences
         where each.Case.Method == method && each.Seen.Where.Split(':', ' ')[0] == test
         select each.Seen.Where;
-
-    private static string? WhyNot(SubjectStatus activity, ClassCoverage classes) => classes.Open == 0 ? null
-        : activity is { LackedTime: true, FailedSetup: null } ? "the time was up"
-        : activity.Why;
 }
 
 internal enum CellState
@@ -99,16 +97,8 @@ internal sealed record Cell(string Test, string? Fault, CellState State, string?
     /// <summary>Leads to its only finding, or else to its row.</summary>
     public string Link => $"#{(Findings is [var only] ? ValidationPage.AnchorOf(only) : Anchor)}";
 
-    /// <summary>Its fault classes, unless its reason has them, and that reason.</summary>
-    public string Text
-    {
-        get
-        {
-            var hasCounts = Classes is { All: > 0 } && !(State == CellState.Failed && Fault is null);
-            string?[] parts = [hasCounts ? $"{Classes}" : null, Why];
-            return string.Join("; ", parts.OfType<string>());
-        }
-    }
+    /// <summary>The counts of its fault classes, and its reason.</summary>
+    public string Text => Classes is { All: > 0 } ? string.Join("; ", new[] { $"{Classes}", Why }.OfType<string>()) : $"{Why}";
 
     public static string WordOf(CellState state) => state switch
     {

@@ -155,7 +155,11 @@ internal static class ValidationPage
             select Link(each.Result!.Directory!, $"{VerdictWords.Symbol(each.Result.Validity)} {name}", file);
         var table = method == Method.Run ? TestedSituations.Sum(outcome.Situations).Render(namesOtherRules: false)
             : picture.Table(method);
-        return Fold(Html.Of($"<b class=\"method\">{method.Word()}</b> {text}"), Html.Of($"{table}<p class=\"moment-links\">{reports}</p>"));
+        var known = method == Method.Fuzz ? ValidationText.KnownBugs(outcome).Select(Line).ToList() : [];
+        var knownBugs = known is [] ? Html.Empty : Fold(Html.Of($"{ValidationText.KnownBugsHeading}"), Html.Concat(known));
+        return Fold(
+            Html.Of($"<b class=\"method\">{method.Word()}</b> {text}"),
+            Html.Of($"{knownBugs}{table}<p class=\"moment-links\">{reports}</p>"));
     }
 
     private static Html[] Gaps(ValidationSummary outcome)
