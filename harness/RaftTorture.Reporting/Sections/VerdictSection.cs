@@ -34,9 +34,9 @@ public static class VerdictSection
     internal static string NameOf(RunSummary summary)
     {
         var plan = summary.Record.Plan;
-        var operation = plan.Operation is null ? "" : $"{plan.Operation} test · ";
-        var workload = plan.Name.EndsWith($"-{plan.Workload}", StringComparison.Ordinal) ? "" : $" · {plan.Workload}";
-        return $"{operation}{plan.Name}{workload}{(summary.HasRun ? $" · seed {plan.Seed}" : "")}";
+        var name = plan.Operation is null ? plan.Name : $"{plan.Operation} test of {plan.System}";
+        var workload = name.EndsWith($"-{plan.Workload}", StringComparison.Ordinal) ? "" : $" · {plan.Workload}";
+        return $"{name}{workload}{(summary.HasRun ? $" · seed {plan.Seed}" : "")}";
     }
 
     /// <summary>The violation whose diagram the header shows. A lockstep test has none there, because its timeline comes first.</summary>
