@@ -36,6 +36,7 @@ public class CoverageInBrowserTests(int width) : ValidationFixture
             ("majority:", "earlier", "test-majority", "no third node"),
             ("figure-8:", "untested", "test-figure-8", "no fifth node"),
             ("first-read:", "failed", "finding-first-read", "an old value"),
+            ("deposed-read:", "failed", "test-deposed-read", "the same bug"),
             ($"{Skipped}:", "untested", "test-members-join", "no member can join"),
             ($"{Complete}:", "passed", "test-transfer-equal", "1 of 1"),
             ($"{Complete}, crash:", "passed", "test-transfer-equal-crash", "1 of 1"),
@@ -99,7 +100,12 @@ public class CoverageInBrowserTests(int width) : ValidationFixture
         var majority = Held with { Name = "majority" };
         Record(await PlayAsync(each => each.Method == Method.Rules ? Tested(each, majority) : null));
         Campaign = Continue(PlanOf(10));
-        SubjectStatus[] rules = [Held, Untested("majority", "no third node"), Untested("figure-8", "no fifth node")];
+        var read = Broken("first-read", "an old value");
+        SubjectStatus[] rules =
+        [
+            Held, Untested("majority", "no third node"), Untested("figure-8", "no fifth node"),
+            new("first-read", Validity.Invalid, "an old value"), new("deposed-read", Validity.Invalid, "the same bug"),
+        ];
         SubjectStatus[] activities =
         [
             Covering(Complete, ("crash 1", ClassState.Covered)),
@@ -113,7 +119,7 @@ public class CoverageInBrowserTests(int width) : ValidationFixture
         var outcome = await PlayAsync(
             each => each.Method switch
             {
-                Method.Rules => Failing(each, rules, Broken("first-read", "an old value"), new("first-read", Validity.Invalid, "old")),
+                Method.Rules => Failing(each, rules, read, read with { Where = "deposed-read" }),
                 Method.Fuzz => Failing(each, activities, Seen("lost") with { Where = $"{Hit.Name}: lost at message 1" }),
                 _ => null,
             },
@@ -122,10 +128,10 @@ public class CoverageInBrowserTests(int width) : ValidationFixture
 
         static SubjectStatus Untested(string name, string why) => new(name, Validity.Unknown, why) { IsSkipped = true };
 
-        static CaseResult Failing(CampaignCase each, SubjectStatus[] subjects, Occurrence seen, SubjectStatus? broken = null)
+        static CaseResult Failing(CampaignCase each, SubjectStatus[] subjects, params Occurrence[] seen)
         {
             var (tested, found) = (Tested(each, [.. subjects.Where(item => item.Validity != Validity.Invalid)]), Found(each, seen));
-            return found with { Subjects = broken is null ? subjects : [.. subjects, broken], Tests = [.. tested.Tests, .. found.Tests] };
+            return found with { Subjects = subjects, Tests = [.. tested.Tests, .. found.Tests] };
         }
     }
 }

@@ -25,7 +25,12 @@ internal sealed class CoverageCells(ValidationNews news)
             _ => classes?.Covered < classes?.All ? CellState.Partly : CellState.Passed,
         };
         var why = _outcome.WhyNotTested(method, item.Name) ?? item.Why;
-        return new(item.Name, Fault: null, state, why) { Classes = classes, Findings = findings };
+        return new(item.Name, Fault: null, state, why)
+        {
+            Classes = classes,
+            Findings = findings,
+            Failures = [.. findings.SelectMany(each => PlacesOf(each, method, item.Name))],
+        };
     }
 
     /// <summary>Returns a cell for each kind of fault that an activity can have, in the order of the catalog.</summary>
@@ -34,17 +39,20 @@ internal sealed class CoverageCells(ValidationNews news)
         var counted = _outcome.Coverage.FaultClasses.ByFault(activity.Name).ToDictionary();
         var shown = (
             from finding in _outcome.Findings
-            from episode in PlacesOf(finding, Method.Fuzz, activity.Name)
-            where Episode.WhyInvalid(episode) is null
-            from fault in Episode.Parse(episode).Faults
-            select (fault.Kind.Class, Finding: finding)).ToLookup(each => each.Class, each => each.Finding);
+            from seen in PlacesOf(finding, Method.Fuzz, activity.Name)
+            where Episode.WhyInvalid(seen.Where) is null
+            from fault in Episode.Parse(seen.Where).Faults
+            select (fault.Kind.Class, Finding: finding, Seen: seen)).ToLookup(each => each.Class);
         foreach (var fault in FuzzFault.Classes)
         {
             var classes = counted.GetValueOrDefault(fault);
             if (shown.Contains(fault) || activity.FailedFaults?.Contains(fault) is true)
             {
-                List<Finding> findings = [.. shown[fault].DistinctBy(finding => finding.Id)];
-                yield return new(activity.Name, fault, CellState.Failed, "a test with such a fault failed") { Findings = findings };
+                yield return new(activity.Name, fault, CellState.Failed, "a test with such a fault failed")
+                {
+                    Findings = [.. shown[fault].Select(each => each.Finding).DistinctBy(finding => finding.Id)],
+                    Failures = [.. shown[fault].Select(each => each.Seen)],
+                };
             }
             else if (classes is not null)
             {
@@ -61,11 +69,11 @@ internal sealed class CoverageCells(ValidationNews news)
         _ => classes.Covered < classes.All ? CellState.Partly : CellState.Passed,
     };
 
-    /// <summary>The rule, the operation or the episodes of one test in which a finding was seen.</summary>
-    private static IEnumerable<string> PlacesOf(Finding finding, Method method, string test) =>
+    /// <summary>The occurrences of a finding in one rule, activity or operation.</summary>
+    private static IEnumerable<Occurrence> PlacesOf(Finding finding, Method method, string test) =>
         from each in finding.Occurrences
         where each.Case.Method == method && each.Seen.Where.Split(':', ' ')[0] == test
-        select each.Seen.Where;
+        select each.Seen;
 }
 
 internal enum CellState
@@ -91,11 +99,14 @@ internal sealed record Cell(string Test, string? Fault, CellState State, string?
 
     public IReadOnlyList<Finding> Findings { get; init; } = [];
 
+    /// <summary>Its own tests among the occurrences of those findings.</summary>
+    public IReadOnlyList<Occurrence> Failures { get; init; } = [];
+
     /// <summary>The id of its row in the tables.</summary>
     public string Anchor => $"test-{Test}{(Fault is null ? "" : $"-{Fault}")}".Replace('/', '-').Replace(' ', '-');
 
-    /// <summary>Leads to its only finding, or else to its row.</summary>
-    public string Link => $"#{(Findings is [var only] ? ValidationPage.AnchorOf(only) : Anchor)}";
+    /// <summary>Leads to its only finding if that shows its own test, or else to its row.</summary>
+    public string Link => $"#{(Findings is [var only] && Failures.Contains(only.Example) ? ValidationPage.AnchorOf(only) : Anchor)}";
 
     /// <summary>The counts of its fault classes, and its reason.</summary>
     public string Text => Classes is { All: > 0 } ? string.Join("; ", new[] { $"{Classes}", Why }.OfType<string>()) : $"{Why}";

@@ -64,10 +64,12 @@ internal sealed class CoveragePicture(ValidationNews news)
     private static Html Row(Cell cell)
     {
         var findings = cell.Findings.Select(each => Html.Of($"<a href=\"#{ValidationPage.AnchorOf(each)}\">{EntryText.Title(each)}</a>"));
+        var tests = cell.Failures.DistinctBy(seen => seen.Where)
+            .Select(seen => ValidationPage.Link(seen.Directory, $"The test: {seen.Where}", seen.Report));
         return Html.Of(
             $"""
             <tr id="{cell.Anchor}" class="{(cell.Fault is null ? "" : "of-fault")}"><th scope="row">{cell.Fault ?? cell.Test}</th>
-            <td class="{ClassOf(cell.State)}">{Cell.WordOf(cell.State)}</td><td>{cell.Text}{findings}</td></tr>
+            <td class="{ClassOf(cell.State)}">{Cell.WordOf(cell.State)}</td><td>{cell.Text}{findings}{tests}</td></tr>
 
             """);
     }

@@ -54,6 +54,9 @@ internal static class ValidationPage
 
     public static string AnchorOf(Finding finding) => $"finding-{finding.Id}";
 
+    public static Html Link(string directory, string text, string file = CampaignPage.FileName, string anchor = "") =>
+        Html.Of($"""<a href="{PageTemplate.Address($"{directory}/{file}")}{anchor}">{text}</a>""");
+
     private static Html Changed(Change change, ValidationSummary outcome) => Html.Of(
         $"""
         <p class="change">{Status(change.Status)} {(outcome.Findings.FirstOrDefault(each => each.Id == change.Id) is { } finding
@@ -69,9 +72,6 @@ internal static class ValidationPage
 
     private static Html Fold(Html summary, Html content, bool isOpen = false) => Html.Of(
         $"<details class=\"more\"{Html.Trusted(isOpen ? " open" : "")}><summary>{summary}</summary><div>{content}</div></details>\n");
-
-    private static Html Link(string directory, string text, string file = CampaignPage.FileName, string anchor = "") =>
-        Html.Of($"""<a href="{PageTemplate.Address($"{directory}/{file}")}{anchor}">{text}</a>""");
 
     private static Html Line(string text) => Html.Of($"<p class=\"line\">{text}</p>\n");
 

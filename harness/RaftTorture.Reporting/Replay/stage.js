@@ -23,9 +23,9 @@ class Stage {
     this.angles = new Map(recording.nodes.map((node, n) => [node, (n / recording.nodes.length - 0.25) * 2 * Math.PI]));
     this.links = draw(svg, 'g', { class: 'links' });
     this.walls = draw(svg, 'g', { class: 'walls' });
-    this.clients = new Clients(svg, this);
     this.messages = draw(svg, 'g', { class: 'messages' });
     this.nodes = new Map(recording.nodes.map(node => [node, this.makeNode(svg, node)]));
+    this.clients = new Clients(svg, this);
     this.shown = new Map();
     [this.wallsShown, this.barriers] = ['', []];
     for (const a of recording.nodes) for (const b of recording.nodes) if (a < b) this.drawLink(a, b);

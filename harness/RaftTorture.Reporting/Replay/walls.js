@@ -5,7 +5,10 @@ function wallsFor(stage, cut) {
   const sides = sidesOf(nodes, cut);
   const borders = nodes.filter((node, n) => sides.get(node) !== sides.get(nodes[(n + 1) % nodes.length]));
   const isWhole = cut.size > 0 && [...cut].length === 2 * countPairs(nodes, (a, b) => sides.get(a) !== sides.get(b));
-  if (isWhole && borders.length === 2) return [borders.map(node => edgeAfter(stage, nodes, node))];
+  if (isWhole && borders.length === 2) {
+    const size = nodes.filter(node => sides.get(node) === sides.get(nodes[0])).length;
+    return [borders.map(node => edgeAfter(stage, nodes, node, Math.min(size, nodes.length - size)))];
+  }
   return [...cut].filter(link => !isTwin(link, cut)).map(link => barrier(stage, link, cut));
 }
 
@@ -28,10 +31,12 @@ function countPairs(nodes, fits) {
   return pairs;
 }
 
-// A point between a node and the next one, outside the ring.
-function edgeAfter(stage, nodes, node) {
-  const angle = stage.angles.get(node) + Math.PI / nodes.length;
-  const radius = ringRadius + 85;
+// A point between a node and the next one. It is outside the ring, unless the wall would then pass behind the smaller side.
+function edgeAfter(stage, nodes, node, smallerSide) {
+  const half = Math.PI / nodes.length;
+  const angle = stage.angles.get(node) + half;
+  const room = ringRadius * Math.cos(half * (smallerSide - 1)) - nodeRadius - 12;
+  const radius = Math.min(ringRadius + 85, Math.abs(room / Math.cos(half * smallerSide)));
   return { x: middle.x + radius * Math.cos(angle), y: middle.y + radius * Math.sin(angle) };
 }
 
