@@ -8,7 +8,7 @@
 #   {ip} {port.client}  the node's address, and the ports below by name
 #   {data} {here}       the node's data directory, which is kept across restarts; the directory of this file
 #   {peers} {others}    all nodes, separated by commas, in the format of `peer`; the same without this node
-# docs/guide/target-files.md has all fields: for images, compare-and-set, delete, membership changes, and systems without HTTP.
+# docs/guide/target-reference.md has all fields: for images, compare-and-set, delete, membership changes, and systems without HTTP.
 # For gRPC, write `grpc: KV/Get` in place of a request or a path: see docs/guide/grpc.md.
 
 # --- How to start a node -------------------------------------------------------------------------------------------

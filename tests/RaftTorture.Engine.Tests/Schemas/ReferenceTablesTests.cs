@@ -7,7 +7,7 @@ namespace RaftTorture.Engine.Tests.Schemas;
 /// The tables of fields in the manual are generated from the schemas. Each follows a comment with the JSON pointer of its mapping. After
 /// changing a schema, run this test with <c>RAFTTORTURE_UPDATE_DOCS=1</c> to rewrite them.
 /// </summary>
-[TestFixture("target", "guide/target-files.md")]
+[TestFixture("target", "guide/target-reference.md")]
 [TestFixture("plan", "runs/plans.md")]
 [TestFixture("campaign", "ci/campaigns.md")]
 [TestFixture("results", "results/results.md")]
