@@ -7,13 +7,14 @@ using RaftTorture.Scenarios.Faults;
 namespace RaftTorture.Lockstep.Tests;
 
 /// <summary>
-/// The manual's tables of rules, activities, settings and waivers, and the names in the plan's schema, are generated from the code. Run
+/// The documented tables of rules, activities, settings and waivers, and the names in the plan's schema, are generated from the code. Run
 /// these tests with <c>RAFTTORTURE_UPDATE_DOCS=1</c> to rewrite them.
 /// </summary>
 [NonParallelizable] // Several tests rewrite one page.
 public sealed class ManualTests
 {
     private const string FuzzPage = "guide/fuzz.md";
+    private const string DesignNotes = "../harness/RaftTorture.Lockstep/README.md";
 
     [Test]
     public void The_manual_lists_every_rule() => AssertTable(
@@ -33,13 +34,13 @@ public sealed class ManualTests
         select new[] { $"`{each.Name}`", each.Meaning, ActivitiesWith(each), range, each.MaxRandom > 0 ? Number(each.MaxRandom) : "" });
 
     [Test]
-    public void The_manual_lists_every_waiver()
+    public void The_design_notes_list_every_waiver()
     {
         var checks = Waivers.All.Select(waiver => new[] { $"`{waiver.Check.Id}`", waiver.Question ?? waiver.Check.Question }).ToArray();
         var rows = Waivers.All.Select(string[] (waiver, i) =>
             [.. i > 0 && checks[i].SequenceEqual(checks[i - 1]) ? ["", ""] : checks[i], waiver.Reason, waiver.Abandons ? "yes" : ""]);
 
-        AssertTable(FuzzPage, "Waivers.cs", ["check", "what is left out", "because", "abandons"], rows);
+        AssertTable(DesignNotes, "Waivers.cs", ["check", "what is left out", "because", "abandons"], rows);
     }
 
     [Test]
