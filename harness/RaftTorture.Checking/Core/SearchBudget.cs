@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using RaftTorture.Checking.Checkers;
 
 namespace RaftTorture.Checking.Core;
@@ -54,6 +55,21 @@ internal sealed class SearchBudget(Func<bool> isExpired, MemoryBudget memory, lo
         else
             Reached ??= SearchLimit.Memory;
         return Reached is null;
+    }
+
+    /// <summary>Doubles the length of a table.</summary>
+    /// <returns>False if there is no memory, which <see cref="Reached"/> records.</returns>
+    public bool TryGrow<T>(ref T[] table)
+    {
+        var length = 2L * table.Length;
+        if (length > Array.MaxLength)
+            Reached ??= SearchLimit.Memory;
+        var bytes = length * Unsafe.SizeOf<T>();
+        if (Reached is not null || !TryTake(bytes))
+            return false;
+        Deadline.Grow(ref table, (int)length);
+        GiveBack(bytes / 2);
+        return true;
     }
 
     public void GiveBack(long bytes)

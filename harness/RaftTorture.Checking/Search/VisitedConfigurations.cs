@@ -10,54 +10,59 @@ internal sealed class VisitedConfigurations(SearchBudget budget)
 {
     private const int FirstLength = 64;
 
-    /// <summary>The number of a configuration plus one; 0 if the slot is free.</summary>
+    /// <summary>Where the words of a configuration start in the arena; 0 if the slot is free.</summary>
     private int[] _slots = new int[FirstLength];
 
-    /// <summary>The end of each configuration in the arena, which is the start of the next one. The first element is 0.</summary>
-    private int[] _ends = new int[FirstLength];
+    /// <summary>For each configuration its length, and then its words.</summary>
     private ulong[] _arena = new ulong[FirstLength];
+    private int _end;
     private int _count;
 
     /// <returns>False if the configuration was visited before, or if there is no memory, which the budget records.</returns>
     public bool TryAdd(ReadOnlySpan<ulong> configuration)
     {
         var at = Find(configuration);
-        if (_slots[at] > 0 || !TryMakeRoom(configuration.Length))
+        if (_slots[at] > 0)
             return false;
-        configuration.CopyTo(_arena.AsSpan(_ends[_count]));
-        _ends[_count + 1] = _ends[_count] + configuration.Length;
-        _slots[Find(configuration)] = ++_count;
+        if (_count * 4L >= _slots.Length * 3L)
+        {
+            if (!TryRehash())
+                return false;
+            at = Find(configuration);
+        }
+
+        var start = _end + 1;
+        while (start + configuration.Length > _arena.Length)
+        {
+            if (!budget.TryGrow(ref _arena))
+                return false;
+        }
+
+        _arena[_end] = (ulong)configuration.Length;
+        configuration.CopyTo(_arena.AsSpan(start));
+        _slots[at] = start;
+        _end = start + configuration.Length;
+        _count++;
         return true;
     }
 
-    private bool TryMakeRoom(int words)
+    /// <summary>Removes all configurations and keeps the memory.</summary>
+    public void Clear()
     {
-        if ((long)_ends[_count] + words > _arena.Length && !TryGrow(ref _arena, sizeof(ulong), words))
-            return false;
-        if (_count + 2 > _ends.Length && !TryGrow(ref _ends, sizeof(int), 1))
-            return false;
-        return _count * 4L < _slots.Length * 3L || TryRehash();
-    }
-
-    private bool TryGrow<T>(ref T[] array, int bytesEach, int more)
-    {
-        var length = Math.Max(array.Length * 2L, (long)array.Length + more);
-        if (!budget.TryTake(length * bytesEach))
-            return false;
-        budget.GiveBack(array.Length == FirstLength ? 0 : (long)array.Length * bytesEach);
-        budget.Deadline.Grow(ref array, checked((int)length));
-        return true;
+        if (_count > 0)
+            Array.Clear(_slots);
+        (_count, _end) = (0, 0);
     }
 
     private bool TryRehash()
     {
-        if (!TryGrow(ref _slots, sizeof(int), 0))
+        if (!budget.TryGrow(ref _slots))
             return false;
         Array.Clear(_slots);
-        for (var number = 0; number < _count; number++)
+        for (var start = 1; start <= _end; start += Configuration(start).Length + 1)
         {
             budget.Deadline.Tick();
-            _slots[Find(Configuration(number))] = number + 1;
+            _slots[Find(Configuration(start))] = start;
         }
 
         return true;
@@ -67,12 +72,12 @@ internal sealed class VisitedConfigurations(SearchBudget budget)
     {
         var mask = _slots.Length - 1;
         var at = (int)(Hash(configuration) & (uint)mask);
-        while (_slots[at] > 0 && !configuration.SequenceEqual(Configuration(_slots[at] - 1)))
+        while (_slots[at] > 0 && !configuration.SequenceEqual(Configuration(_slots[at])))
             at = (at + 1) & mask;
         return at;
     }
 
-    private ReadOnlySpan<ulong> Configuration(int number) => _arena.AsSpan(_ends[number].._ends[number + 1]);
+    private ReadOnlySpan<ulong> Configuration(int start) => _arena.AsSpan(start, (int)_arena[start - 1]);
 
     /// <summary>
     /// Multiplicative hashing, one word at a time. The constant is 2^64 divided by the golden ratio (Knuth, TAOCP 3, 6.4).

@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Core;
+using RaftTorture.Checking.Search;
 
 namespace RaftTorture.Checking.Objects.Registers.Search;
 
@@ -11,7 +12,7 @@ internal sealed class ConfigurationLayers
     private readonly RegisterColumns _columns;
     private readonly SearchBudget _budget;
     private readonly CandidateOperations _candidateOperations;
-    private readonly ConfigurationSet _seen;
+    private readonly VisitedConfigurations _seen;
     private readonly Frontier _frontier;
     private readonly ulong[] _current;
     private readonly ulong[] _next;
@@ -23,7 +24,7 @@ internal sealed class ConfigurationLayers
         Space = new ConfigurationSpace(columns, rules, isRelaxed, budget.Deadline);
         _candidateOperations = new CandidateOperations(Space, columns, rules, budget.Deadline);
         Paths = new PathTree(budget);
-        _seen = new ConfigurationSet(Space.Layout.Words, budget);
+        _seen = new VisitedConfigurations(budget);
         _frontier = new Frontier(Space.Layout.Words, budget);
         (_current, _next) = (new ulong[Space.Layout.Words], new ulong[Space.Layout.Words]);
         var dominance = rules.Dominance ? new Dominance(Space, columns) : null;
@@ -209,15 +210,5 @@ internal sealed class Frontier(int wordsEach, SearchBudget budget)
 
     public void Clear() => _count = 0;
 
-    private bool TryGrow()
-    {
-        var rows = _paths.Length * 2L;
-        var bytes = rows * (sizeof(int) + (sizeof(ulong) * (long)wordsEach));
-        if (rows * wordsEach > Array.MaxLength || !budget.TryTake(bytes))
-            return false;
-        budget.Deadline.Grow(ref _words, (int)rows * wordsEach);
-        budget.Deadline.Grow(ref _paths, (int)rows);
-        budget.GiveBack(bytes / 2);
-        return true;
-    }
+    private bool TryGrow() => budget.TryGrow(ref _words) && budget.TryGrow(ref _paths);
 }

@@ -53,7 +53,7 @@ internal sealed class ConfigurationTable(SearchBudget budget, BitmaskTables tabl
     /// </returns>
     private int Find(Configuration marked)
     {
-        // Multiplicative hashing, as in ConfigurationSet.
+        // Multiplicative hashing, as in VisitedConfigurations.
         var hash = (((((ulong)(uint)marked.Due << 32) | (uint)marked.State) * Multiplier) ^ marked.Placed) * Multiplier;
         var at = (int)(hash >> 33) & (_slots.Length - 1);
         for (var seen = 1; _slots[at].Due != 0 && !_slots[at].Dominates(marked); seen++)

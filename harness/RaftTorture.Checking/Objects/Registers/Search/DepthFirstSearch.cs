@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Core;
+using RaftTorture.Checking.Search;
 
 namespace RaftTorture.Checking.Objects.Registers.Search;
 
@@ -12,7 +13,7 @@ internal sealed class DepthFirstSearch
     private readonly SearchBudget _budget;
     private readonly ConfigurationSpace _space;
     private readonly CandidateOperations _candidateOperations;
-    private readonly ConfigurationSet _seen;
+    private readonly VisitedConfigurations _seen;
     private readonly BacktrackStack _choices;
     private readonly ulong[] _current;
     private int _time;
@@ -23,7 +24,7 @@ internal sealed class DepthFirstSearch
         (_columns, _budget) = (columns, budget);
         _space = new ConfigurationSpace(columns, rules, isRelaxed: false, budget.Deadline);
         _candidateOperations = new CandidateOperations(_space, columns, rules, budget.Deadline);
-        _seen = new ConfigurationSet(_space.Layout.Words, budget);
+        _seen = new VisitedConfigurations(budget);
         _choices = new BacktrackStack(_space.Layout.Words, budget);
         _current = _space.Start();
     }
@@ -135,7 +136,6 @@ internal sealed class DepthFirstSearch
 internal sealed class BacktrackStack(int wordsEach, SearchBudget budget)
 {
     private const int FirstChoices = 64;
-    private const int EntryBytes = 3 * sizeof(int);
 
     private readonly List<Move> _moves = [];
     private Choice[] _choices = new Choice[FirstChoices];
@@ -200,15 +200,5 @@ internal sealed class BacktrackStack(int wordsEach, SearchBudget budget)
         return path;
     }
 
-    private bool TryGrow()
-    {
-        var length = _choices.Length * 2L;
-        var bytes = length * (EntryBytes + (sizeof(ulong) * (long)wordsEach));
-        if (length * wordsEach > Array.MaxLength || !budget.TryTake(bytes))
-            return false;
-        budget.Deadline.Grow(ref _choices, (int)length);
-        budget.Deadline.Grow(ref _configurations, (int)length * wordsEach);
-        budget.GiveBack(bytes / 2);
-        return true;
-    }
+    private bool TryGrow() => budget.TryGrow(ref _configurations) && budget.TryGrow(ref _choices);
 }

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using RaftTorture.Checking.Core;
+using RaftTorture.Checking.Search;
 
 namespace RaftTorture.Checking.Objects.Registers.Search;
 
@@ -19,7 +20,7 @@ internal sealed class Layer
     private readonly int _wordsEach;
     private readonly SearchBudget _budget;
     private readonly Dominance? _dominance;
-    private readonly ConfigurationSet _present;
+    private readonly VisitedConfigurations _present;
     private readonly int[] _lastInState;
     private readonly List<int> _statesInUse = [];
     private ulong[] _words;
@@ -30,7 +31,7 @@ internal sealed class Layer
     public Layer(ConfigurationSpace space, Dominance? dominance, SearchBudget budget)
     {
         (_wordsEach, _dominance, _budget) = (space.Layout.Words, dominance, budget);
-        _present = new ConfigurationSet(_wordsEach, budget);
+        _present = new VisitedConfigurations(budget);
         _lastInState = new int[space.Events.DeadState + 1];
         Array.Fill(_lastInState, None);
         (_words, _before, _paths) = (new ulong[FirstRows * _wordsEach], new int[FirstRows], new int[FirstRows]);
@@ -127,18 +128,7 @@ internal sealed class Layer
         Count--;
     }
 
-    private bool TryGrow()
-    {
-        var rows = _paths.Length * 2L;
-        var bytes = rows * ((2 * sizeof(int)) + (sizeof(ulong) * (long)_wordsEach));
-        if (rows * _wordsEach > Array.MaxLength || !_budget.TryTake(bytes))
-            return false;
-        _budget.Deadline.Grow(ref _words, (int)rows * _wordsEach);
-        _budget.Deadline.Grow(ref _before, (int)rows);
-        _budget.Deadline.Grow(ref _paths, (int)rows);
-        _budget.GiveBack(bytes / 2);
-        return true;
-    }
+    private bool TryGrow() => _budget.TryGrow(ref _words) && _budget.TryGrow(ref _before) && _budget.TryGrow(ref _paths);
 }
 
 /// <summary>Compares two configurations in the same state: decides whether one can do everything that the other can.</summary>

@@ -11,7 +11,6 @@ internal sealed class PathTree(SearchBudget budget)
     public const int Root = -1;
 
     private const int FirstNodes = 1024;
-    private const long NodeBytes = 3 * sizeof(int);
 
     private Node[] _nodes = new Node[FirstNodes];
     private int _count;
@@ -24,7 +23,7 @@ internal sealed class PathTree(SearchBudget budget)
     /// <returns>The node; <see cref="Root"/> if there is no memory, which the budget records.</returns>
     public int Add(int parent, int time, Move move)
     {
-        if (_count == _nodes.Length && !TryGrow())
+        if (_count == _nodes.Length && !budget.TryGrow(ref _nodes))
             return Root;
         _nodes[_count] = new Node(parent, time, move);
         return _count++;
@@ -64,7 +63,7 @@ internal sealed class PathTree(SearchBudget budget)
 
         _count = kept;
         if (IsFull)
-            TryGrow();
+            budget.TryGrow(ref _nodes);
     }
 
     /// <summary>The moves from the root to a node, in order.</summary>
@@ -75,15 +74,5 @@ internal sealed class PathTree(SearchBudget budget)
             path.Add((_nodes[node].Time, _nodes[node].Move));
         path.Reverse();
         return path;
-    }
-
-    private bool TryGrow()
-    {
-        var length = _nodes.Length * 2L;
-        if (length > Array.MaxLength || !budget.TryTake(length * NodeBytes))
-            return false;
-        budget.Deadline.Grow(ref _nodes, (int)length);
-        budget.GiveBack(length / 2 * NodeBytes);
-        return true;
     }
 }
