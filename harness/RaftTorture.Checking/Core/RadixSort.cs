@@ -18,10 +18,7 @@ internal static class RadixSort
     {
         if (items.Count <= Few)
             return SortedFew(items, keyOf);
-        var order = new int[items.Count];
-        for (var i = 0; i < order.Length; i++)
-            order[i] = i;
-        Sort(order, i => keyOf(items[i]), deadline);
+        var order = Order(items.Count, i => keyOf(items[i]), deadline);
         var sorted = new T[order.Length];
         for (var i = 0; i < sorted.Length; i++)
         {
@@ -30,6 +27,14 @@ internal static class RadixSort
         }
 
         return sorted;
+    }
+
+    /// <summary>The numbers from 0 up to a count, sorted by their keys.</summary>
+    public static int[] Order(int count, Func<int, long> keyOf, Deadline deadline)
+    {
+        int[] order = [.. Enumerable.Range(0, count)];
+        Sort(order, keyOf, deadline);
+        return order;
     }
 
     private static T[] SortedFew<T>(IReadOnlyList<T> items, Func<T, long> keyOf)

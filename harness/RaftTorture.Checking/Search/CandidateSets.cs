@@ -21,8 +21,7 @@ internal sealed class CandidateSets
     {
         _openStart = new int[certainCount + 1];
         _unknownCount = new int[certainCount];
-        int[] byInvocation = [.. Enumerable.Range(0, certainCount)];
-        RadixSort.Sort(byInvocation, i => calls[i].InvokedAt, deadline);
+        var byInvocation = RadixSort.Order(certainCount, i => calls[i].InvokedAt, deadline);
         _open = FillOpen(calls, byInvocation, deadline);
         FillUnknown(calls, deadline);
     }

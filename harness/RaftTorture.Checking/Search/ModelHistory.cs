@@ -35,8 +35,7 @@ internal sealed class ModelHistory
         CertainCount = certain.Count;
         Calls = new Call[CertainCount + unknown.Count];
         (IsReadOnly, ByInvocation) = (new bool[Calls.Length], new int[Calls.Length]);
-        int[] byCompletion = [.. Enumerable.Range(0, CertainCount)];
-        RadixSort.Sort(byCompletion, i => certain[i].CompletedAt, deadline);
+        var byCompletion = RadixSort.Order(CertainCount, i => certain[i].CompletedAt, deadline);
         for (var i = 0; i < CertainCount; i++)
         {
             deadline.Tick();
@@ -80,7 +79,7 @@ internal sealed class ModelHistory
     public IEnumerable<(int Operation, bool IsEnd)> Events(Deadline deadline)
     {
         var ended = 0;
-        foreach (var operation in deadline.Watch(SortedBy(i => Calls[i].InvokedAt, Calls.Length, deadline)))
+        foreach (var operation in deadline.Watch(RadixSort.Order(Calls.Length, i => Calls[i].InvokedAt, deadline)))
         {
             for (; ended < CertainCount && Calls[ended].CompletedAt < Calls[operation].InvokedAt; ended++)
                 yield return (ended, true);
@@ -89,12 +88,5 @@ internal sealed class ModelHistory
 
         for (; ended < CertainCount; ended++)
             yield return (ended, true);
-    }
-
-    private static int[] SortedBy(Func<int, long> positionOf, int count, Deadline deadline)
-    {
-        int[] operations = [.. Enumerable.Range(0, count)];
-        RadixSort.Sort(operations, positionOf, deadline);
-        return operations;
     }
 }

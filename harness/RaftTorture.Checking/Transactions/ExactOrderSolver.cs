@@ -152,17 +152,8 @@ internal sealed class ExactOrderSolver
     /// <returns>Null if none of the transactions wrote to the key.</returns>
     private KeyWriters? KeyOf(int operation)
     {
-        var (low, high) = (0, _keys.Count);
-        while (low < high)
-        {
-            var middle = (low + high) / 2;
-            if (_keys[middle].Key < _table.Key[operation])
-                low = middle + 1;
-            else
-                high = middle;
-        }
-
-        return low < _keys.Count && _keys[low].Key == _table.Key[operation] ? _keys[low] : null;
+        var at = _keys.CountBelow(_table.Key[operation], writers => writers.Key);
+        return at < _keys.Count && _keys[at].Key == _table.Key[operation] ? _keys[at] : null;
     }
 
     /// <returns>

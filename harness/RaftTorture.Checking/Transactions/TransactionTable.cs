@@ -130,20 +130,7 @@ internal sealed class TransactionTable
     public int WriteOf(int key, Value element) => _writeOf.GetValueOrDefault(Pair(key, _valueNumbers.Of(element)), None);
 
     /// <summary>The number of the transaction that began with the same event.</summary>
-    public int NumberOf(Call call)
-    {
-        var (low, high) = (0, Count - 1);
-        while (low < high)
-        {
-            var middle = (low + high) / 2;
-            if (Calls[middle].Invocation.Index < call.Invocation.Index)
-                low = middle + 1;
-            else
-                high = middle;
-        }
-
-        return low;
-    }
+    public int NumberOf(Call call) => Calls.CountBelow(call.Invocation.Index, each => each.Invocation.Index);
 
     /// <summary>The value that a micro-operation wrote.</summary>
     public Value Written(int operation)

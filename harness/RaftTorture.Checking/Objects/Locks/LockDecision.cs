@@ -94,8 +94,7 @@ internal sealed class LockHolds
     public IEnumerable<int>? TryOrder(Deadline deadline, out int[] contradiction)
     {
         contradiction = [];
-        int[] ordered = [.. Enumerable.Range(0, _holds.Count)];
-        RadixSort.Sort(ordered, hold => _history.Calls[_holds[hold].Acquire].CompletedAt, deadline);
+        var ordered = RadixSort.Order(_holds.Count, hold => _history.Calls[_holds[hold].Acquire].CompletedAt, deadline);
         var (heldUntil, holder) = (-1, None);
         foreach (var (acquire, release) in deadline.Watch(ordered).Select(hold => _holds[hold]))
         {

@@ -55,9 +55,7 @@ internal sealed class EmptyQueueTimes
             moments[i] = (moment, _values.Empty[i]);
         }
 
-        int[] order = [.. Enumerable.Range(0, moments.Length)];
-        RadixSort.Sort(order, i => moments[i].Moment, _deadline);
-        return [.. order.Select(i => moments[i])];
+        return RadixSort.Sorted(moments, found => found.Moment, _deadline);
     }
 
     private void Hold((int From, int Until) interval)

@@ -124,12 +124,8 @@ internal sealed class FifoOrderSearch
             _ready.Enqueue(member);
     }
 
-    private int[] SortedBy(Func<int, int> positionOf)
-    {
-        int[] sorted = [.. Enumerable.Range(0, _members.Length)];
-        RadixSort.Sort(sorted, member => positionOf(_members[member]), _deadline);
-        return sorted;
-    }
+    private int[] SortedBy(Func<int, int> positionOf) =>
+        RadixSort.Order(_members.Length, member => positionOf(_members[member]), _deadline);
 }
 
 /// <summary>Converts an order of values into an order of operations. <see cref="FifoOrderSearch"/> explains why this always works.</summary>

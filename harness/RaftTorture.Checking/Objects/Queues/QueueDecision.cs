@@ -39,7 +39,7 @@ internal static class QueueDecision
     {
         var order = new List<int>();
         var cuts = empty.Select(found => found.Moment).ToArray();
-        var parts = budget.Deadline.Watch(values.Values).ToLookup(value => CutsBefore(cuts, LatestOf(values, value)));
+        var parts = budget.Deadline.Watch(values.Values).ToLookup(value => cuts.CountBelow(LatestOf(values, value), cut => cut));
         for (var part = 0; part <= cuts.Length; part++)
         {
             budget.Deadline.Tick();
@@ -61,20 +61,4 @@ internal static class QueueDecision
     private static int LatestOf(QueueValues values, int value) => values.IsDequeued(value)
         ? Math.Max(values.EnqueueInvokedAt(value), values.DequeueInvokedAt(value))
         : values.EnqueueCompletedAt(value);
-
-    /// <summary>The number of boundaries before a position. Equal boundaries count together.</summary>
-    private static int CutsBefore(int[] cuts, int position)
-    {
-        var (low, high) = (0, cuts.Length);
-        while (low < high)
-        {
-            var middle = (low + high) / 2;
-            if (cuts[middle] < position)
-                low = middle + 1;
-            else
-                high = middle;
-        }
-
-        return low;
-    }
 }

@@ -71,18 +71,14 @@ internal static class UnorderedQueueDecision
     private static int[] InOrder(IEnumerable<(long At, Kind Kind, int Operation)> effects, Deadline deadline)
     {
         var all = effects.ToArray();
-        int[] order = [.. Enumerable.Range(0, all.Length)];
-        RadixSort.Sort(order, i => (int)all[i].Kind, deadline);
+        var order = RadixSort.Order(all.Length, i => (int)all[i].Kind, deadline);
         RadixSort.Sort(order, i => all[i].At, deadline);
         return [.. order.Select(i => all[i].Operation)];
     }
 
     private static long LastBefore(int[] moments, int position)
     {
-        var found = Array.BinarySearch(moments, position);
-        while (found > 0 && moments[found - 1] == position)
-            found--;
-        var before = (found < 0 ? ~found : found) - 1;
+        var before = moments.CountBelow(position, moment => moment) - 1;
         return before < 0 ? 0 : (2L * moments[before]) + 1;
     }
 }

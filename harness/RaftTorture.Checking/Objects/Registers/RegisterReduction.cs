@@ -107,18 +107,5 @@ internal sealed class OriginalEvents(string name, IReadOnlyList<HistoryEvent> hi
     private CoreOperation Of(CoreOperation operation) =>
         operation with { Invocation = Of(operation.Invocation), Completion = operation.Completion is { } completion ? Of(completion) : null };
 
-    private HistoryEvent Of(HistoryEvent e)
-    {
-        var (low, high) = (0, history.Count - 1);
-        while (low < high)
-        {
-            var middle = (low + high) / 2;
-            if (history[middle].Index < e.Index)
-                low = middle + 1;
-            else
-                high = middle;
-        }
-
-        return history[low];
-    }
+    private HistoryEvent Of(HistoryEvent e) => history[history.CountBelow(e.Index, each => each.Index)];
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using RaftTorture.Checking.Core;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
 using RaftTorture.Checking.Streaming;
@@ -97,20 +98,7 @@ internal sealed class CollectionStream(string addition, IGrowthOrder order) : IS
             : $"lacks {lacking.Content}, and shows what was added only after {lacking.Content} had been acknowledged";
     }
 
-    private int AcknowledgedBefore(long time)
-    {
-        var (low, high) = (0, _acknowledged.Count);
-        while (low < high)
-        {
-            var middle = (low + high) / 2;
-            if (_acknowledged[middle].AcknowledgedAt < time)
-                low = middle + 1;
-            else
-                high = middle;
-        }
-
-        return low;
-    }
+    private int AcknowledgedBefore(long time) => _acknowledged.CountBelow(time, element => element.AcknowledgedAt);
 
     /// <summary>A result that is not a list becomes a single element that was never added, as in <see cref="CollectionRead"/>.</summary>
     private static ImmutableArray<Value> Contents(Value answer) => answer switch

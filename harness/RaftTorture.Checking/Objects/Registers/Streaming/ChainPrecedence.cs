@@ -1,3 +1,5 @@
+using RaftTorture.Checking.Core;
+
 namespace RaftTorture.Checking.Objects.Registers.Streaming;
 
 /// <summary>
@@ -58,18 +60,5 @@ internal sealed class ChainPrecedence
     public IReadOnlyList<ValueChain> Chains => _chains;
 
     /// <summary>The number of chains found before a position.</summary>
-    private int CountBefore(long time)
-    {
-        var (low, high) = (0, _chains.Count);
-        while (low < high)
-        {
-            var middle = (low + high) / 2;
-            if (_chains[middle].FirstReturn < time)
-                low = middle + 1;
-            else
-                high = middle;
-        }
-
-        return low;
-    }
+    private int CountBefore(long time) => _chains.CountBelow(time, chain => chain.FirstReturn);
 }

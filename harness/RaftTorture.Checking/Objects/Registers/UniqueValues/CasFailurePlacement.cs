@@ -201,8 +201,7 @@ internal sealed class CasFailurePlacement
                 _placed.Add((After(_columns.InvokedAt(i)), 0, i));
         }
 
-        int[] order = [.. Enumerable.Range(0, _placed.Count)];
-        RadixSort.Sort(order, i => _placed[i].Rank, _deadline);
+        var order = RadixSort.Order(_placed.Count, i => _placed[i].Rank, _deadline);
 
         // The initial value starts at -1, so the key is shifted by one.
         RadixSort.Sort(order, i => 1L + _placed[i].Instant, _deadline);

@@ -22,12 +22,9 @@ internal sealed class Zones
     public Zones(RegisterColumns columns, Chains chains, Deadline deadline)
     {
         (_columns, _chains) = (columns, chains);
-        _order = new int[chains.Count];
-        for (var chain = 0; chain < chains.Count; chain++)
-            _order[chain] = chain;
 
         // The first chain starts at -1, so the key is shifted by one.
-        RadixSort.Sort(_order, chain => 1L + Math.Min(FirstReturn(chain), LastInvocation(chain)), deadline);
+        _order = RadixSort.Order(chains.Count, chain => 1L + Math.Min(FirstReturn(chain), LastInvocation(chain)), deadline);
         Contradiction = FindConflict(deadline);
     }
 
