@@ -35,32 +35,25 @@ public sealed class ModelChecker<TModel, TState>(Value? given = null) : IChecker
     public string Name => TModel.Name;
 
     /// <exception cref="HistoryFormatException">The history contains operations that the model does not have.</exception>
-    public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits)
+    public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits) => KeyVerdicts.InTime(Name, history, () =>
     {
         var deadline = new Deadline(limits.IsExpired, limits.ForEach);
-        try
+        IReadOnlyList<KeyCalls> keys = TModel.IsPerKey ? KeyCalls.Of(history, deadline) : [KeyCalls.OfOneObject(history, deadline)];
+        foreach (var key in keys)
+            Read(key.Calls, limits, deadline);
+        ModelHistory[] histories = [.. keys.Select(key => HistoryOf(key.Calls, deadline))];
+        var verdict = new SearchVerdictBuilder(Name, limits)
         {
-            IReadOnlyList<KeyCalls> keys = TModel.IsPerKey ? KeyCalls.Of(history, deadline) : [KeyCalls.OfOneObject(history, deadline)];
-            foreach (var key in keys)
-                Read(key.Calls, limits, deadline);
-            ModelHistory[] histories = [.. keys.Select(key => HistoryOf(key.Calls, deadline))];
-            var verdict = new SearchVerdictBuilder(Name, limits)
-            {
-                FindFlaw = (key, order, time) => LinearizationVerifier.FindFlaw(key.Calls, order, _initial, TModel.Step, key.OkCount, time),
-                ShowsState = TModel.ShowsState,
-                Explain = (key, impossible) => ViolationOf(key, impossible, limits),
-            };
-            return verdict.Of(
-                keys,
-                ModelSolver.Run<TModel, TState>(histories, _initial, limits),
-                i => (histories[i].Calls, histories[i].CertainCount),
-                "the operations are linearizable");
-        }
-        catch (DeadlineException)
-        {
-            return KeyVerdicts.NotRead(Name, history);
-        }
-    }
+            FindFlaw = (key, order, time) => LinearizationVerifier.FindFlaw(key.Calls, order, _initial, TModel.Step, key.OkCount, time),
+            ShowsState = TModel.ShowsState,
+            Explain = (key, impossible) => ViolationOf(key, impossible, limits),
+        };
+        return verdict.Of(
+            keys,
+            ModelSolver.Run<TModel, TState>(histories, _initial, limits),
+            i => (histories[i].Calls, histories[i].CertainCount),
+            "the operations are linearizable");
+    });
 
     /// <summary>Whether these calls of one object are proven not to be linearizable. False if the limits are not enough to tell.</summary>
     internal bool IsImpossible(IReadOnlyList<Call> calls, CheckLimits limits) =>

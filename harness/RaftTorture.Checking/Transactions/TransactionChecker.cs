@@ -35,36 +35,29 @@ public sealed class TransactionChecker(TransactionObjects objects, ConsistencyLe
     /// <exception cref="HistoryFormatException">
     /// The history contains operations that are not transactions over this kind of object.
     /// </exception>
-    public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits)
+    public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits) => KeyVerdicts.InTime(Name, history, () =>
     {
         if (level.NeedsLists && objects == TransactionObjects.Registers)
             return new Verdict(Name, Validity.Unknown, $"{level} can be checked only for lists");
         var deadline = new Deadline(limits.IsExpired, limits.ForEach);
-        try
+        var table = new TransactionTable(Pairing.Pair(history, deadline), objects, _initial, deadline);
+        if (table.Strange is { } strange)
+            return new Verdict(Name, Validity.Unknown,
+                $"process {strange.Process} sent {strange.Argument.Shown()}, but the response does not match it: "
+                + strange.Result.Shown());
+        if (table.Key.Length * BytesPerOperation > limits.MaxBytes)
+            return new Verdict(Name, Validity.Unknown, $"not decided, the memory limit of {limits.MaxBytes:N0} bytes was reached");
+        if (table.Repeated is { } initialWrite && objects == TransactionObjects.Registers && table.Written(initialWrite) == _initial)
         {
-            var table = new TransactionTable(Pairing.Pair(history, deadline), objects, _initial, deadline);
-            if (table.Strange is { } strange)
-                return new Verdict(Name, Validity.Unknown,
-                    $"process {strange.Process} sent {strange.Argument.Shown()}, but the response does not match it: "
-                    + strange.Result.Shown());
-            if (table.Key.Length * BytesPerOperation > limits.MaxBytes)
-                return new Verdict(Name, Validity.Unknown, $"not decided, the memory limit of {limits.MaxBytes:N0} bytes was reached");
-            if (table.Repeated is { } initialWrite && objects == TransactionObjects.Registers && table.Written(initialWrite) == _initial)
-            {
-                var written = $"{TransactionWords.Value(table, initialWrite)} was written to {TransactionWords.Key(table, initialWrite)}";
-                return new Verdict(Name, Validity.Unknown,
-                    $"{written}, which had that as its initial value, but this check needs unique values");
-            }
+            var written = $"{TransactionWords.Value(table, initialWrite)} was written to {TransactionWords.Key(table, initialWrite)}";
+            return new Verdict(Name, Validity.Unknown,
+                $"{written}, which had that as its initial value, but this check needs unique values");
+        }
 
-            return table.Repeated is { } write
-                ? new Verdict(Name, Validity.Unknown, $"{TransactionWords.Value(table, write)} was written to {TransactionWords.Key(table, write)} twice, but this check needs unique values")
-                : Judge(table, limits, deadline);
-        }
-        catch (DeadlineException)
-        {
-            return KeyVerdicts.NotRead(Name, history);
-        }
-    }
+        return table.Repeated is { } write
+            ? new Verdict(Name, Validity.Unknown, $"{TransactionWords.Value(table, write)} was written to {TransactionWords.Key(table, write)} twice, but this check needs unique values")
+            : Judge(table, limits, deadline);
+    });
 
     private Verdict Judge(TransactionTable table, CheckLimits limits, Deadline deadline)
     {

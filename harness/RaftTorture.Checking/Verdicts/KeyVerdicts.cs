@@ -117,9 +117,19 @@ internal static class KeyVerdicts
         return new Verdict(checker, Validity.Unknown, $"{key.Name}: not decided, {reason}; linearizable at least up to the end of {proven}") { Key = key.Key };
     }
 
-    /// <summary>The verdict if the time limit was reached while the history was read.</summary>
-    public static Verdict NotRead(string checker, IReadOnlyList<HistoryEvent> history) =>
-        new(checker, Validity.Unknown, $"not decided, the time limit was reached while {history.Count:N0} events were read; nothing is proven");
+    /// <summary>Runs a check. Its verdict is unknown if the time limit is reached before any key has a verdict of its own.</summary>
+    public static Verdict InTime(string checker, IReadOnlyList<HistoryEvent> history, Func<Verdict> check)
+    {
+        try
+        {
+            return check();
+        }
+        catch (DeadlineException)
+        {
+            var why = $"the time limit was reached while {history.Count:N0} events were read";
+            return new Verdict(checker, Validity.Unknown, $"not decided, {why}; nothing is proven");
+        }
+    }
 
     private static KeyValuePair<string, string>[] Facts(IReadOnlyList<KeyCalls> keys) =>
     [

@@ -15,25 +15,18 @@ internal abstract class SinglePassChecker(string name, params string[] functions
 
     public string Name => name;
 
-    public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits)
+    public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits) => KeyVerdicts.InTime(name, history, () =>
     {
         Spellings.RequireFunctions(history, name, functions);
         var deadline = new Deadline(limits.IsExpired);
-        try
+        Verdict[] parts = [.. KeyCalls.Of(history, deadline).Select(key => CheckKey(key, deadline))];
+        return parts switch
         {
-            Verdict[] parts = [.. KeyCalls.Of(history, deadline).Select(key => CheckKey(key, deadline))];
-            return parts switch
-            {
-                [] => new Verdict(name, Validity.Valid, "the history is empty") { WhyUntested = "no operation was invoked" },
-                [var only] => only,
-                _ => Combine(parts),
-            };
-        }
-        catch (DeadlineException)
-        {
-            return KeyVerdicts.NotRead(name, history);
-        }
-    }
+            [] => new Verdict(name, Validity.Valid, "the history is empty") { WhyUntested = "no operation was invoked" },
+            [var only] => only,
+            _ => Combine(parts),
+        };
+    });
 
     /// <param name="calls">The calls of one key, in order of invocation. Reading them checks the time limit.</param>
     /// <exception cref="HistoryFormatException">An operation cannot be read.</exception>

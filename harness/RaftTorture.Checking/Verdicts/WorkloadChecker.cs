@@ -21,26 +21,19 @@ internal abstract class WorkloadChecker(string name, params string[] functions) 
     protected virtual bool HasKeys => false;
 
     /// <exception cref="HistoryFormatException">The workload does not have one of the operations, or cannot read a value.</exception>
-    public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits)
+    public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits) => KeyVerdicts.InTime(name, history, () =>
     {
         var deadline = new Deadline(limits.IsExpired);
-        try
-        {
-            var calls = deadline.Watch(Pairing.Pair(history, deadline));
-            if (calls.FirstOrDefault(call => !functions.Contains(call.F)) is { } other)
-                throw Refusal(other.Invocation,
-                    $"the {name} workload supports {string.Join(", ", functions)}, not {ShownValue.Cut(other.F)}");
-            if (!HasKeys && calls.FirstOrDefault(call => call.Key != calls[0].Key) is { } keyed)
-                throw Refusal(keyed.Invocation, $"the {name} workload has one object, but this {keyed.F} uses a second key");
-            return (long)calls.Count * BytesPerEntry > limits.MaxBytes
-                ? Unknown($"not decided, the memory limit of {limits.MaxBytes:N0} bytes is too small for {calls.Count:N0} operations")
-                : Check(calls, history, deadline);
-        }
-        catch (DeadlineException)
-        {
-            return KeyVerdicts.NotRead(name, history);
-        }
-    }
+        var calls = deadline.Watch(Pairing.Pair(history, deadline));
+        if (calls.FirstOrDefault(call => !functions.Contains(call.F)) is { } other)
+            throw Refusal(other.Invocation,
+                $"the {name} workload supports {string.Join(", ", functions)}, not {ShownValue.Cut(other.F)}");
+        if (!HasKeys && calls.FirstOrDefault(call => call.Key != calls[0].Key) is { } keyed)
+            throw Refusal(keyed.Invocation, $"the {name} workload has one object, but this {keyed.F} uses a second key");
+        return (long)calls.Count * BytesPerEntry > limits.MaxBytes
+            ? Unknown($"not decided, the memory limit of {limits.MaxBytes:N0} bytes is too small for {calls.Count:N0} operations")
+            : Check(calls, history, deadline);
+    });
 
     /// <param name="calls">In order of invocation. Reading them checks the time limit.</param>
     /// <param name="history">The events of the calls, and those of the nemesis.</param>

@@ -27,28 +27,21 @@ public sealed class LinearizabilityChecker(Value initial) : IChecker
     public string Name => "linearizable";
 
     /// <exception cref="HistoryFormatException">The history contains operations that a register does not have.</exception>
-    public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits)
+    public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits) => KeyVerdicts.InTime(Name, history, () =>
     {
         var deadline = new Deadline(limits.IsExpired, limits.ForEach);
-        try
+        var keys = KeyCalls.Of(history, deadline);
+        RegisterHistory[] registers = [.. keys.Select(key => RegisterHistory.Of(key.Calls, initial, deadline))];
+        var verdict = new SearchVerdictBuilder(Name, limits)
         {
-            var keys = KeyCalls.Of(history, deadline);
-            RegisterHistory[] registers = [.. keys.Select(key => RegisterHistory.Of(key.Calls, initial, deadline))];
-            var verdict = new SearchVerdictBuilder(Name, limits)
-            {
-                FindFlaw = (key, order, time) => LinearizationVerifier.FindFlaw(key.Calls, order, initial, key.OkCount, time),
-                ShowsState = RegisterHistory.ShowsState,
-                Explain = (key, impossible) => RegisterExplainer.Of(key, initial, limits, impossible),
-            };
-            return verdict.Of(
-                keys,
-                RegisterSolver.Run(registers, limits),
-                i => (registers[i].Calls, registers[i].CertainCount),
-                "the history is linearizable");
-        }
-        catch (DeadlineException)
-        {
-            return KeyVerdicts.NotRead(Name, history);
-        }
-    }
+            FindFlaw = (key, order, time) => LinearizationVerifier.FindFlaw(key.Calls, order, initial, key.OkCount, time),
+            ShowsState = RegisterHistory.ShowsState,
+            Explain = (key, impossible) => RegisterExplainer.Of(key, initial, limits, impossible),
+        };
+        return verdict.Of(
+            keys,
+            RegisterSolver.Run(registers, limits),
+            i => (registers[i].Calls, registers[i].CertainCount),
+            "the history is linearizable");
+    });
 }

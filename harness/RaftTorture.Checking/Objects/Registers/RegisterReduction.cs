@@ -28,19 +28,12 @@ internal sealed class RegisterReduction(IChecker otherwise, Value initial, Func<
 {
     public string Name => otherwise.Name;
 
-    public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits)
+    public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits) => KeyVerdicts.InTime(Name, history, () =>
     {
-        try
-        {
-            return Translate(history, new Deadline(limits.IsExpired)) is { } registers
-                ? new OriginalEvents(Name, history).Of(new LinearizabilityChecker(initial).Check(registers, limits))
-                : otherwise.Check(history, limits);
-        }
-        catch (DeadlineException)
-        {
-            return KeyVerdicts.NotRead(Name, history);
-        }
-    }
+        return Translate(history, new Deadline(limits.IsExpired)) is { } registers
+            ? new OriginalEvents(Name, history).Of(new LinearizabilityChecker(initial).Check(registers, limits))
+            : otherwise.Check(history, limits);
+    });
 
     /// <returns>The history as register events, at the same positions; null if an event cannot be translated.</returns>
     /// <exception cref="DeadlineException">The time limit was reached.</exception>

@@ -18,7 +18,7 @@ public sealed class AppendChecker : IChecker
 
     /// <exception cref="HistoryFormatException">The history contains operations that a list does not have.</exception>
     public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits) =>
-        GrowOnlyKeyChecks.Check(Name, "append", Grow, MustReadBack, history, limits);
+        new GrowOnlyKeyChecks(Name, "append", Grow, MustReadBack, limits).Check(history);
 
     private static IReadOnlyList<IReadOnlyList<Value>>? Grow(Value.Items from, Value.Items to, bool isContinued)
     {

@@ -46,48 +46,6 @@ internal sealed class GrowOnlyChecker
             _continued[i] = Elements(i).StartsWith(Elements(i - 1)) ? Elements(i - 1).Span.Length : 0;
     }
 
-    /// <param name="checker">The checker's name.</param>
-    /// <param name="key">The calls of one key.</param>
-    /// <param name="f">The function that adds an element.</param>
-    /// <param name="growth">How the collection may grow.</param>
-    /// <param name="mustReadBack">Whether a key is valid only if its acknowledged elements were read afterwards.</param>
-    /// <param name="limits">Limits for explaining a violation.</param>
-    /// <param name="deadline">Checked for each call and each element read.</param>
-    /// <returns>A verdict, or null if the key is valid; and the number of lost elements.</returns>
-    /// <exception cref="HistoryFormatException">The collection does not have this function.</exception>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
-    public static (Verdict? Verdict, int Lost) Judge(
-        string checker, KeyCalls key, string f, Growth growth, bool mustReadBack, CheckLimits limits, Deadline deadline)
-    {
-        var calls = deadline.Watch(key.Calls);
-        if (calls.FirstOrDefault(call => call.F != f && call.F != CollectionRead.F) is { } alien)
-            throw new HistoryFormatException(alien.Invocation.Index + 1,
-                $"the {checker} checker supports {f} and {CollectionRead.F}, not {alien.F}");
-        var collection = GrowingObject.Of(calls, f, growth);
-        return Find(collection with { Growth = Watched }, calls) switch
-        {
-            null => (null, 0),
-            GrowOnlyJudgement.Open { IsDecided: true } when !mustReadBack => (null, 0),
-            GrowOnlyJudgement.Open open => (new Verdict(checker, Validity.Unknown, $"{key.Name}: {open.Words}") { Key = key.Key }, 0),
-            GrowOnlyJudgement.Broken => Reject(checker, key, collection, limits),
-            _ => throw new UnreachableException(),
-        };
-
-        IReadOnlyList<IReadOnlyList<Value>>? Watched(Value.Items from, Value.Items to, bool isContinued)
-        {
-            for (var i = isContinued ? from.Span.Length : 0; i <= to.Span.Length; i++)
-                deadline.Tick();
-            return growth(from, to, isContinued);
-        }
-    }
-
-    private static (Verdict Verdict, int Lost) Reject(string checker, KeyCalls key, GrowingObject collection, CheckLimits limits)
-    {
-        var verdict = KeyVerdicts.Reject(checker, key, GrowOnlyExplainer.Of(key, collection, limits));
-        var lost = collection.FindLost();
-        return (lost.Count == 0 ? verdict : verdict with { Facts = [new("lost", string.Join(" ", lost))] }, lost.Count);
-    }
-
     /// <summary>The first problem in a set of calls, or null.</summary>
     public static GrowOnlyJudgement? Find(GrowingObject collection, IReadOnlyList<Call> calls)
     {

@@ -18,7 +18,7 @@ public sealed class SetChecker : IChecker
 
     /// <exception cref="HistoryFormatException">The history contains operations that a set does not have.</exception>
     public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits) =>
-        GrowOnlyKeyChecks.Check(Name, "add", Grow, MustReadBack, history, limits);
+        new GrowOnlyKeyChecks(Name, "add", Grow, MustReadBack, limits).Check(history);
 
     private static IReadOnlyList<IReadOnlyList<Value>>? Grow(Value.Items from, Value.Items to, bool isContinued)
     {
