@@ -72,14 +72,14 @@ internal sealed class StreamingChecker(Func<IStreamedObject> create) : IStreamin
         if (!_openByProcess.Remove(e.Process.Number, out var open))
             throw new HistoryFormatException(e.Index + 1, $"process {e.Process} completes {e.F} without having invoked it");
         open.Followed.OpenCount--;
-        var finding = open.Followed.Object is null ? null : open.Call?.End(e, at);
+        var finding = open.Followed.Object is null ? null : open.End?.Invoke(e, at);
         DropIfOver(open.Name, open.Followed);
         return finding is null ? null : Invalid(finding, open, e);
     }
 
-    private Verdict Invalid(Finding finding, Open open, HistoryEvent completion) =>
+    private Verdict Invalid(string finding, Open open, HistoryEvent completion) =>
         new(Name, Validity.Invalid, $"{(open.Name.Key is { } key ? $"key {ShownValue.Cut(key)}" : SummaryParts.OnlyKey)}: "
-            + $"the {completion.F} by process {completion.Process} {finding.Reason}")
+            + $"the {completion.F} by process {completion.Process} {finding}")
         {
             Key = open.Name.Key,
             Evidence = [open.Invocation, completion],
@@ -108,7 +108,7 @@ internal sealed class StreamingChecker(Func<IStreamedObject> create) : IStreamin
     /// <summary>A key, or null for none.</summary>
     private readonly record struct ObjectName(string? Key);
 
-    private sealed record Open(HistoryEvent Invocation, ObjectName Name, Followed Followed, IOpenCall? Call);
+    private sealed record Open(HistoryEvent Invocation, ObjectName Name, Followed Followed, EndCall? End);
 
     /// <summary>The state of a key. Object is null if the key can no longer be checked during the run.</summary>
     private sealed class Followed(IStreamedObject followed)
@@ -120,3 +120,22 @@ internal sealed class StreamingChecker(Func<IStreamedObject> create) : IStreamin
         public bool IsRetired { get; set; }
     }
 }
+
+/// <summary>The state of a streaming check for one key.</summary>
+internal interface IStreamedObject
+{
+    /// <summary>Why the key can no longer be checked during the run, as text after "because"; null if it can.</summary>
+    string? WhyUnsupported { get; }
+
+    /// <summary>The number of values, zones and open operations in memory.</summary>
+    int RetainedCount { get; }
+
+    /// <param name="invocation">An operation on this object.</param>
+    /// <param name="at">Its position in the history.</param>
+    EndCall Begin(HistoryEvent invocation, long at);
+}
+
+/// <summary>Completes an open operation.</summary>
+/// <param name="at">The position of the completion in the history.</param>
+/// <returns>The violation that it causes, as text after the operation; null if there is none.</returns>
+internal delegate string? EndCall(HistoryEvent completion, long at);

@@ -28,60 +28,61 @@ internal sealed class CollectionStream(string addition, IGrowthOrder order) : IS
 
     public int RetainedCount => _elements.Count + _acknowledged.Count + _records.Count;
 
-    public IOpenCall Begin(HistoryEvent invocation, long at)
+    public EndCall Begin(HistoryEvent invocation, long at)
     {
         if (invocation.F == addition)
-            return new OpenAddition(this, Adds(invocation.Value, at));
+            return BeginAddition(invocation.Value, at);
         if (invocation.F != CollectionRead.F)
             WhyUnsupported ??= $"a collection with {addition} has no operation {invocation.F}";
-        return new OpenCollectionRead(this, at);
+        return (completion, end) => completion.Type == EventType.Ok ? Read(completion.Value, at, end) : null;
     }
 
-    public void Acknowledge(StreamedElement element, long at)
+    private EndCall BeginAddition(Value content, long call)
     {
-        element.AcknowledgedAt = at;
-        _acknowledged.Add(element);
+        var element = new StreamedElement(content, call);
+        if (!_elements.TryAdd(content, element))
+            WhyUnsupported ??= $"{content} is added twice";
+        return (completion, at) =>
+        {
+            if (completion.Type != EventType.Ok)
+                return completion.Type == EventType.Fail ? Failed(element) : null;
+            element.AcknowledgedAt = at;
+            _acknowledged.Add(element);
+            return null;
+        };
     }
 
     /// <summary>The addition failed.</summary>
-    public Finding? Failed(StreamedElement element)
+    private string? Failed(StreamedElement element)
     {
         if (element.IsSeen)
-            return new Finding($"failed to add {element.Content.Shown()}, but that was read");
+            return $"failed to add {element.Content.Shown()}, but that was read";
         _elements.Remove(element.Content);
         return null;
     }
 
     /// <summary>A read completed.</summary>
     /// <param name="call">Position of its invocation.</param>
-    public Finding? Read(Value answer, long call, long at)
+    private string? Read(Value answer, long call, long at)
     {
         var read = new List<StreamedElement>();
-        foreach (var content in Contents(answer))
+        foreach (var content in CollectionRead.ElementsOf(answer).Span)
         {
             if (!_elements.TryGetValue(content, out var element))
-                return new Finding($"shows {content}, which was never added");
+                return $"shows {content}, which was never added";
             if (element.LastRead == at)
-                return new Finding($"shows {content} twice, but it was added once");
+                return $"shows {content} twice, but it was added once";
             element.LastRead = at;
             read.Add(element);
         }
 
         if ((order.Admit(read, at) ?? WhyTooSmall(read, call, at)) is { } reason)
-            return new Finding(reason);
+            return reason;
         foreach (var element in read)
             element.IsSeen = true;
         if (read.Count > _records.LastOrDefault().Size)
             _records.Add((at, read.Count));
         return null;
-    }
-
-    private StreamedElement Adds(Value content, long at)
-    {
-        var element = new StreamedElement(content, at);
-        if (!_elements.TryAdd(content, element))
-            WhyUnsupported ??= $"{content} is added twice";
-        return element;
     }
 
     private string? WhyTooSmall(List<StreamedElement> read, long call, long at)
@@ -99,34 +100,6 @@ internal sealed class CollectionStream(string addition, IGrowthOrder order) : IS
     }
 
     private int AcknowledgedBefore(long time) => _acknowledged.CountBelow(time, element => element.AcknowledgedAt);
-
-    /// <summary>A result that is not a list becomes a single element that was never added, as in <see cref="CollectionRead"/>.</summary>
-    private static ImmutableArray<Value> Contents(Value answer) => answer switch
-    {
-        Value.Nil => [],
-        Value.Items items => items.Content,
-        _ => [Value.Of([answer])],
-    };
-}
-
-/// <summary>An open addition.</summary>
-internal sealed class OpenAddition(CollectionStream collection, StreamedElement element) : IOpenCall
-{
-    public Finding? End(HistoryEvent completion, long at)
-    {
-        if (completion.Type == EventType.Fail)
-            return collection.Failed(element);
-        if (completion.Type == EventType.Ok)
-            collection.Acknowledge(element, at);
-        return null;
-    }
-}
-
-/// <summary>An open read of a collection.</summary>
-internal sealed class OpenCollectionRead(CollectionStream collection, long call) : IOpenCall
-{
-    public Finding? End(HistoryEvent completion, long at) =>
-        completion.Type == EventType.Ok ? collection.Read(completion.Value, call, at) : null;
 }
 
 /// <summary>An element whose addition was invoked and has not failed.</summary>

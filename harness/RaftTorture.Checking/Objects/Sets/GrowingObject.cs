@@ -142,16 +142,18 @@ internal sealed record CollectionRead(Call Call, Value.Items Elements)
 
     public static readonly Value.Items Empty = new([]);
 
+    public static CollectionRead Of(Call call) => new(call, ElementsOf(call.Result));
+
     /// <summary>
     /// A result that is not a list becomes a single element that was never added. The checker then rejects the read, instead of rejecting
     /// the file.
     /// </summary>
-    public static CollectionRead Of(Call call) => new(call, call.Result switch
+    public static Value.Items ElementsOf(Value result) => result switch
     {
         Value.Nil => Empty,
         Value.Items items => items,
         var mangled => new Value.Items([Value.Of([mangled])]),
-    });
+    };
 }
 
 /// <summary>A problem with a collection.</summary>

@@ -30,27 +30,62 @@ internal sealed class RegisterStream : IStreamedObject
 
     public int RetainedCount => _values.Count + _order.Count + _openReads.Count;
 
-    public IOpenCall Begin(HistoryEvent invocation, long at)
+    public EndCall Begin(HistoryEvent invocation, long at)
     {
         RemoveObsoleteValues(at);
         switch (invocation)
         {
             case { F: RegisterHistory.ReadF }:
-                return new OpenRead(this, BeginRead(at));
+                return BeginRead(at);
             case { F: RegisterHistory.WriteF }:
-                return new OpenWrite(this, Writes(invocation.Value, from: null, at));
+                return BeginWrite(invocation.Value, at);
             case { F: RegisterHistory.CasF, Value: Value.Items { Content: [var expected, var next] } }:
-                return new OpenCas(this, BeginRead(at), Writes(next, expected, at));
+                return BeginCas(expected, next, at);
             default:
                 WhyUnsupported ??= $"a register has no operation {invocation.F} {invocation.Value.Shown()}";
-                return new OpenRead(this, BeginRead(at));
+                return BeginRead(at);
         }
     }
 
-    /// <summary>Records an open operation that may report a value.</summary>
-    private LinkedListNode<long> BeginRead(long at) => _openReads.AddLast(at);
+    private EndCall BeginRead(long call)
+    {
+        var open = _openReads.AddLast(call);
+        return (completion, at) =>
+        {
+            _openReads.Remove(open);
+            return completion.Type == EventType.Ok ? Saw(completion.Value, call, at) : null;
+        };
+    }
 
-    public void EndRead(LinkedListNode<long> openRead) => _openReads.Remove(openRead);
+    private EndCall BeginWrite(Value content, long call)
+    {
+        var written = Writes(content, from: null, call);
+        return (completion, at) => EndWrite(written, completion, at);
+    }
+
+    /// <summary>A failed cas that does not report the value it found excludes very little. It is left to the final check.</summary>
+    private EndCall BeginCas(Value expected, Value next, long call)
+    {
+        var open = _openReads.AddLast(call);
+        var written = Writes(next, expected, call);
+        return (completion, at) =>
+        {
+            _openReads.Remove(open);
+            if (EndWrite(written, completion, at) is { } impossible)
+                return impossible;
+            if (completion is not { Type: EventType.Fail, Error: HistoryEvent.CasMiss, Observed: { } seen })
+                return null;
+            return seen == expected ? $"was rejected, although it saw the expected value {seen.Shown()}" : Saw(seen, call, at);
+        };
+    }
+
+    /// <summary>A write with an unknown outcome remains possible, so nothing has to be done for it.</summary>
+    private string? EndWrite(StreamedValue written, HistoryEvent completion, long at) => completion.Type switch
+    {
+        EventType.Ok => Succeeded(written, at),
+        EventType.Fail => Failed(written),
+        _ => null,
+    };
 
     /// <summary>Records an open operation that may write a value.</summary>
     private StreamedValue Writes(Value content, Value? from, long at)
@@ -64,22 +99,22 @@ internal sealed class RegisterStream : IStreamedObject
     /// <summary>An operation saw a value.</summary>
     /// <param name="call">Position of its invocation.</param>
     /// <param name="at">Position of its completion.</param>
-    public Finding? Saw(Value content, long call, long at)
+    private string? Saw(Value content, long call, long at)
     {
         if (!_values.TryGetValue(content, out var value))
-            return new Finding($"saw {content.Shown()}, which cannot have been the value at that time");
+            return $"saw {content.Shown()}, which cannot have been the value at that time";
         if (Happened(value, at) is { } impossible)
             return impossible;
         if (value.ReplacedAt < call)
-            return new Finding($"saw {content.Shown()}, which a cas had replaced before");
+            return $"saw {content.Shown()}, which a cas had replaced before";
         if (_order.Extend(value.Chain!, call) is { } other)
-            return new Finding($"saw {content.Shown()}, which would have to come both before and after {other.Name.Shown()}");
+            return $"saw {content.Shown()}, which would have to come both before and after {other.Name.Shown()}";
         value.Chain!.Return(value, at);
         return null;
     }
 
     /// <summary>A write or cas succeeded.</summary>
-    public Finding? Succeeded(StreamedValue value, long at)
+    private string? Succeeded(StreamedValue value, long at)
     {
         if (Happened(value, at) is { } impossible)
             return impossible;
@@ -88,23 +123,23 @@ internal sealed class RegisterStream : IStreamedObject
     }
 
     /// <summary>A write or cas failed.</summary>
-    public Finding? Failed(StreamedValue value)
+    private string? Failed(StreamedValue value)
     {
         if (value.Chain is not null)
-            return new Finding($"did not write {value.Content.Shown()}, but that was seen");
+            return $"did not write {value.Content.Shown()}, but that was seen";
         _values.Remove(value.Content);
         return null;
     }
 
     /// <summary>Records that a value was present, and therefore also all values from which successive cas produced it.</summary>
-    private Finding? Happened(StreamedValue value, long at)
+    private string? Happened(StreamedValue value, long at)
     {
         // Each value was produced by a cas from the one above it.
         var needed = new Stack<StreamedValue>();
         for (var next = value; next.Chain is null; next = _values[next.From])
         {
             if (needed.Count > _values.Count)
-                return new Finding($"needs {value.Content.Shown()}, which depends on itself through cas operations");
+                return $"needs {value.Content.Shown()}, which depends on itself through cas operations";
             if (next.From is null)
             {
                 _order.Add(new ValueChain(next, at));
@@ -119,23 +154,23 @@ internal sealed class RegisterStream : IStreamedObject
         return Follow(needed);
     }
 
-    private Finding? WhyNoCas(StreamedValue made)
+    private string? WhyNoCas(StreamedValue made)
     {
         if (!_values.TryGetValue(made.From!, out var from))
-            return new Finding($"needs a cas from {made.From!.Shown()} to {made.Content.Shown()}, but {made.From!.Shown()} cannot have been the value at that time");
+            return $"needs a cas from {made.From!.Shown()} to {made.Content.Shown()}, but {made.From!.Shown()} cannot have been the value at that time";
         return from.Chain is { } chain && chain.Last != from
-            ? new Finding($"needs a cas from {made.From!.Shown()} to {made.Content.Shown()}, but another cas had replaced {made.From!.Shown()}")
+            ? $"needs a cas from {made.From!.Shown()} to {made.Content.Shown()}, but another cas had replaced {made.From!.Shown()}"
             : null;
     }
 
-    private Finding? Follow(Stack<StreamedValue> values)
+    private string? Follow(Stack<StreamedValue> values)
     {
         while (values.TryPop(out var value))
         {
             var chain = _values[value.From!].Chain!;
             chain.Append(value);
             if (_order.Extend(chain, value.WrittenFrom) is { } other)
-                return new Finding($"needs {value.Content.Shown()}, which would have to come both before and after {other.Name.Shown()}");
+                return $"needs {value.Content.Shown()}, which would have to come both before and after {other.Name.Shown()}";
         }
 
         return null;
@@ -161,54 +196,5 @@ internal sealed class RegisterStream : IStreamedObject
     {
         foreach (var value in values)
             _values.Remove(value.Content);
-    }
-}
-
-/// <summary>An open read.</summary>
-internal sealed class OpenRead(RegisterStream register, LinkedListNode<long> openRead) : IOpenCall
-{
-    public Finding? End(HistoryEvent completion, long at)
-    {
-        register.EndRead(openRead);
-        return completion.Type == EventType.Ok ? register.Saw(completion.Value, openRead.Value, at) : null;
-    }
-}
-
-/// <summary>An open write. If its outcome becomes unknown, it remains possible, and nothing has to be done.</summary>
-internal sealed class OpenWrite(RegisterStream register, StreamedValue written) : IOpenCall
-{
-    public Finding? End(HistoryEvent completion, long at) => completion.Type switch
-    {
-        EventType.Ok => register.Succeeded(written, at),
-        EventType.Fail => register.Failed(written),
-        _ => null,
-    };
-}
-
-/// <summary>An open cas: it reads, and writes if it finds the expected value.</summary>
-internal sealed class OpenCas(RegisterStream register, LinkedListNode<long> openRead, StreamedValue written) : IOpenCall
-{
-    public Finding? End(HistoryEvent completion, long at)
-    {
-        register.EndRead(openRead);
-        return completion switch
-        {
-            { Type: EventType.Ok } => register.Succeeded(written, at),
-            { Type: EventType.Fail, Error: HistoryEvent.CasMiss } => register.Failed(written) ?? Missed(completion.Observed, at),
-            { Type: EventType.Fail } => register.Failed(written),
-            _ => null,
-        };
-    }
-
-    /// <summary>
-    /// A failed cas that does not report the value it found excludes very little. It is left to the check of the whole history.
-    /// </summary>
-    private Finding? Missed(Value? seen, long at)
-    {
-        if (seen is null)
-            return null;
-        return seen == written.From
-            ? new Finding($"was rejected, although it saw the expected value {seen.Shown()}")
-            : register.Saw(seen, openRead.Value, at);
     }
 }

@@ -33,8 +33,6 @@ internal sealed class ValueChain
     /// <summary>The value that identifies the chain in messages.</summary>
     public Value Name { get; }
 
-    public IReadOnlyList<StreamedValue> Values => _values;
-
     public StreamedValue Last => _values[^1];
 
     public void Append(StreamedValue value)
