@@ -71,22 +71,19 @@ public sealed record HistoryFile(HistoryFormat Format, bool IsPacked, IReadOnlyL
         return ReadText(new ExpiringStream(text, isExpired), format, forEach) with { IsPacked = isPacked };
     }
 
-    private static HistoryFile ReadText(Stream text, HistoryFormat format, Action<int, Action<int>>? forEach)
+    private static HistoryFile ReadText(Stream text, HistoryFormat format, Action<int, Action<int>>? forEach) => format switch
     {
-        return format switch
-        {
-            HistoryFormat.JsonLines => IndependentKeys.Split(JsonLinesFormat.Read(new LineReader(text), forEach)),
-            HistoryFormat.JsonList => IndependentKeys.Split(JsonListFormat.Read(text)),
-            HistoryFormat.Etcd => EtcdFormat.Read(text),
-            HistoryFormat.Edn => EdnFormat.Read(text, forEach),
-            HistoryFormat.JepsenLog => JepsenLogFormat.Read(new LineReader(text)),
+        HistoryFormat.JsonLines => IndependentKeys.Split(JsonLinesFormat.Read(new LineReader(text), forEach)),
+        HistoryFormat.JsonList => IndependentKeys.Split(JsonListFormat.Read(text)),
+        HistoryFormat.Etcd => EtcdFormat.Read(text),
+        HistoryFormat.Edn => EdnFormat.Read(text, forEach),
+        HistoryFormat.JepsenLog => JepsenLogFormat.Read(new LineReader(text)),
 
-            // Read the rest anyway: a compressed file may be truncated, or content may follow a lot of white space.
-            HistoryFormat.Empty when JsonLinesFormat.Read(new LineReader(text)) is { Events.Count: > 0 } more => more,
-            HistoryFormat.Empty => new HistoryFile(format, IsPacked: false, [], IsTruncated: false),
-            _ => throw new UnreachableException(),
-        };
-    }
+        // Read the rest anyway: a compressed file may be truncated, or content may follow a lot of white space.
+        HistoryFormat.Empty when JsonLinesFormat.Read(new LineReader(text)) is { Events.Count: > 0 } more => more,
+        HistoryFormat.Empty => new HistoryFile(format, IsPacked: false, [], IsTruncated: false),
+        _ => throw new UnreachableException(),
+    };
 }
 
 /// <summary>Finds the text in a file, as UTF-8. It may be compressed with gzip, and have a byte-order mark.</summary>

@@ -55,10 +55,6 @@ public sealed class ModelChecker<TModel, TState>(Value? given = null) : IChecker
             "the operations are linearizable");
     });
 
-    /// <summary>Whether these calls of one object are proven not to be linearizable. False if the limits are not enough to tell.</summary>
-    internal bool IsImpossible(IReadOnlyList<Call> calls, CheckLimits limits) =>
-        OrderOf(calls, limits, MaxSteps) is OrderSearchResult.Impossible;
-
     private static ModelHistory HistoryOf(IReadOnlyList<Call> calls, Deadline deadline) => new(calls, TModel.IsReadOnly, TModel.LooksAtProcess, deadline);
 
     /// <summary>
@@ -73,14 +69,17 @@ public sealed class ModelChecker<TModel, TState>(Value? given = null) : IChecker
         }
     }
 
-    private Violation ViolationOf(KeyCalls key, OrderSearchResult.Impossible impossible, CheckLimits limits) => ModelExplainer.Of(
-        key,
-        calls => OrderOf(calls, limits, MaxSteps),
-        limits.IsExpired,
-        known => TModel.MemoryOf(known, _initial),
-        evidence => TModel.FindReason(evidence, _initial),
-        impossible,
-        calls => OrderOf(calls, limits, MaxStepsToMinimise));
+    private Violation ViolationOf(KeyCalls key, OrderSearchResult.Impossible impossible, CheckLimits limits)
+    {
+        var example = CounterExample.Find(
+            key,
+            calls => OrderOf(calls, limits, MaxSteps),
+            (known, _) => TModel.MemoryOf(known, _initial),
+            limits.IsExpired,
+            impossible,
+            findReduced: calls => OrderOf(calls, limits, MaxStepsToMinimise));
+        return ModelExplainer.Of(key, example, limits.IsExpired, evidence => TModel.FindReason(evidence, _initial));
+    }
 
     private OrderSearchResult OrderOf(IReadOnlyList<Call> calls, CheckLimits limits, long maxSteps)
     {

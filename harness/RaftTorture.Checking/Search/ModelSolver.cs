@@ -22,16 +22,13 @@ internal static class ModelSolver
         var runs = new ModelRun<TModel, TState>[histories.Count];
         for (var i = 0; i < runs.Length; i++)
             runs[i] = new ModelRun<TModel, TState>(histories[i], initial, limits, memory, maxSteps);
-        var results = Rounds.Run(runs.Length, limits, (i, effort, _) => GoOn(runs[i], effort), maxEffort: maxSteps / FirstSteps);
+        var results = Rounds.Run(runs.Length, limits, GoOn, maxEffort: maxSteps / FirstSteps);
         foreach (var run in runs)
             run.Dispose();
         return results;
 
-        static SearchResult GoOn(ModelRun<TModel, TState> run, long effort)
-        {
-            run.GoOn(effort * (FirstSteps + (FirstStepsPerOperation * run.Operations)));
-            return run.Result;
-        }
+        SearchResult GoOn(int i, long effort, bool isAlone) =>
+            runs[i].GoOn(effort * (FirstSteps + (FirstStepsPerOperation * histories[i].Calls.Length)));
     }
 }
 
@@ -45,27 +42,21 @@ internal sealed class ModelRun<TModel, TState>(ModelHistory history, TState init
     private readonly SearchBudget _budget = new(limits.IsExpired, memory, long.MaxValue);
     private ModelSearch<TModel, TState>? _search;
 
-    /// <summary>The number of operations.</summary>
-    public int Operations => history.Calls.Length;
-
-    public SearchResult Result { get; private set; } = new SearchResult.Undecided(SearchLimit.Steps);
-
-    /// <summary>Whether more steps may decide it.</summary>
-    public bool IsOpen => Result is SearchResult.Undecided { Limit: SearchLimit.Steps };
-
-    public void GoOn(long steps)
+    public SearchResult GoOn(long steps)
     {
+        SearchResult result;
         try
         {
-            Result = (_search is null ? Decide() : null) ?? Search(steps);
+            result = (_search is null ? Decide() : null) ?? Search(steps);
         }
         catch (DeadlineException)
         {
-            Result = new SearchResult.Undecided(SearchLimit.Time);
+            result = new SearchResult.Undecided(SearchLimit.Time);
         }
 
-        if (!IsOpen)
+        if (result is not SearchResult.Undecided { Limit: SearchLimit.Steps })
             Dispose();
+        return result;
     }
 
     public void Dispose()

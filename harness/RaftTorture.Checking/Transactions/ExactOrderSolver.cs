@@ -63,8 +63,6 @@ internal sealed class ExactOrderSolver
 
         public int Known => known;
 
-        public int Start => start;
-
         public int PairOf(int first, int second) => start + (first * writers.Length) + second;
 
         /// <returns>The readers of a writer's value. For -1, the readers that found the key unwritten.</returns>

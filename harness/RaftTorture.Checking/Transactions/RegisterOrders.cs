@@ -59,9 +59,6 @@ internal static class RegisterOrders
         return versions;
     }
 
-    /// <summary>The write whose value was read; <see cref="TransactionTable.None"/> for the initial value, and for one that nobody wrote.</summary>
-    public static int SourceOf(TransactionTable table, int read) => table.Sources[read];
-
     private static void ReportGarbage(TransactionTable table, int read, AnomalyLog? anomalies) =>
         anomalies?.Report(ViolationClass.GarbageRead, () => new Anomaly(
             ViolationClass.GarbageRead,
@@ -128,7 +125,7 @@ internal sealed class SerialOrderHeuristic
                 _writes[table.Key[read]].Add(read);
             if (table.Read[read] is null)
                 continue;
-            var source = RegisterOrders.SourceOf(table, read);
+            var source = table.Sources[read];
             var version = Version(source, table.Key[read]);
             (_nextReader[read], _firstReader[version]) = (_firstReader[version], read);
             _neededAt[version] = Math.Max(_neededAt[version], table.BeganAt[table.TransactionOf[read]]);
@@ -209,7 +206,7 @@ internal sealed class SerialOrderHeuristic
         var (start, end) = (_table.First[transaction], _table.First[transaction + 1]);
         for (var read = start; read < end; read++)
         {
-            if (RegisterOrders.SourceOf(_table, read) is not TransactionTable.None and var source)
+            if (_table.Sources[read] is not TransactionTable.None and var source)
                 Perform(_table.TransactionOf[source]);
         }
 

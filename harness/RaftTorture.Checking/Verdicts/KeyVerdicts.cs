@@ -20,7 +20,9 @@ internal static class KeyVerdicts
     public static Verdict OfKeys(
         string checker, IReadOnlyList<KeyCalls> keys, IReadOnlyList<Verdict> parts, string validSummary, Predicate<Call> showsState)
     {
-        parts = [.. ByTime(parts).Select((part, rank) => rank < MaxSearchedElsewhere ? NameOtherKey(part, keys) : part)];
+        // The earliest violation comes first, so that the summary is about it: later ones may follow from it.
+        var byTime = parts.OrderBy(part => part.Violation?.FirstImpossible.Index ?? long.MaxValue);
+        parts = [.. byTime.Select((part, rank) => rank < MaxSearchedElsewhere ? NameOtherKey(part, keys) : part)];
         var joint = parts.Count == 0 ? new Verdict(checker, Validity.Valid, validSummary) : Verdict.Compose(checker, parts);
         return joint with
         {
@@ -55,10 +57,6 @@ internal static class KeyVerdicts
             _ => null,
         };
     }
-
-    /// <summary>The earliest violation comes first, so that the summary is about it: later ones may follow from it.</summary>
-    private static Verdict[] ByTime(IEnumerable<Verdict> parts) =>
-        [.. parts.OrderBy(part => part.Violation?.FirstImpossible.Index ?? long.MaxValue)];
 
     /// <summary>
     /// Why no result could have contradicted the model; null if one could. All keys count together, because an ordinary run has keys that

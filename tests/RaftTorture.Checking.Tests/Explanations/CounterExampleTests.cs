@@ -14,7 +14,10 @@ internal sealed class CounterExampleTests
     public void A_violation_is_explained_with_any_search_function()
     {
         var history = Story.Of("1 invoke append l 1\n1 ok\n2 invoke append l 2\n2 ok\n3 invoke read l\n3 ok [1,2]\n4 invoke read l\n4 ok [2]");
-        var violation = ModelExplainer.Of(KeyCalls.Of(history).Single(), BruteForceOrders(Value.Of([]), Specifications.List), () => false);
+        var key = KeyCalls.Of(history).Single();
+        var orders = BruteForceOrders(Value.Of([]), Specifications.List);
+        var example = CounterExample.Find(key, orders, (known, _) => new GenericOmissionRules(known), () => false);
+        var violation = ModelExplainer.Of(key, example, () => false, findReason: _ => null);
         Assert.That(violation.Sentence, Is.EqualTo("key l: no linearization explains that process 4 got [2] from read"));
         Assert.That(violation.Core.Select(operation => operation.Invocation.Index), Is.EqualTo([0, 6]));
         Assert.That(violation.IsMinimal, Is.True);

@@ -34,8 +34,8 @@ internal sealed class ModelLimitTests
         var pool = new MemoryBudget(cap);
         var most = 0L;
         var run = new ModelRun<CounterModel, long>(HistoryOf(Story.Of(Hard)), 0, CheckLimits.None with { IsExpired = Note }, pool);
-        run.GoOn(long.MaxValue);
-        Assert.That((run.Result as SearchResult.Undecided)?.Limit, Is.EqualTo(SearchLimit.Memory));
+        var result = run.GoOn(long.MaxValue);
+        Assert.That((result as SearchResult.Undecided)?.Limit, Is.EqualTo(SearchLimit.Memory));
         Assert.That((most <= cap, pool.Held), Is.EqualTo((true, 0)));
 
         bool Note()

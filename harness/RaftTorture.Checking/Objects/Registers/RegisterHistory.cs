@@ -1,5 +1,6 @@
 using RaftTorture.Checking.Core;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Checking.Models;
 
 namespace RaftTorture.Checking.Objects.Registers;
 
@@ -99,7 +100,7 @@ internal sealed record RegisterHistory(
         ReadF => call.IsOk ? new Effect(Requires: call.Result) : default,
         WriteF => call.Outcome == EventType.Fail ? default : new Effect(Writes: call.Argument),
         CasF => EffectOfCas(call, CasArguments(call)),
-        _ => throw Unreadable(call, $"a register has no operation '{call.F}'"),
+        _ => throw Arguments.Unreadable(call, $"a register has no operation '{call.F}'"),
     };
 
     private static Effect EffectOfCas(Call call, (Value Expected, Value Next) cas)
@@ -114,9 +115,7 @@ internal sealed record RegisterHistory(
     private static (Value Expected, Value Next) CasArguments(Call call) =>
         call.Argument is Value.Items { Content: [var expected, var next] }
             ? (expected, next)
-            : throw Unreadable(call, $"a cas takes [expected, new], not {call.Argument}");
-
-    private static HistoryFormatException Unreadable(Call call, string reason) => new(call.Invocation.Index + 1, reason);
+            : throw Arguments.Unreadable(call, $"a cas takes [expected, new], not {call.Argument}");
 }
 
 /// <summary>
@@ -172,8 +171,4 @@ internal readonly record struct RegisterOperation(int Requires, int Forbids, int
         Forbids: Forbids == Nothing ? Nothing : numbers.At(Forbids),
         Requires: Requires == Anything ? Anything : numbers.At(Requires),
         Writes: Writes == Nothing ? Nothing : numbers.At(Writes));
-
-    public bool IsLegal(int state) => (Requires == Anything || Requires == state) && (Forbids == Nothing || Forbids != state);
-
-    public int Next(int state) => Writes == Nothing ? state : Writes;
 }

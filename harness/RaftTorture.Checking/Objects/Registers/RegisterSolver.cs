@@ -23,10 +23,10 @@ internal static class RegisterSolver
         return Rounds.Run(
             portfolios.Length,
             limits,
-            (i, effort, isAlone) => portfolios[i].Run(isAlone ? limits : oneCore, memory, Steps(portfolios[i], effort)));
+            (i, effort, isAlone) => portfolios[i].Run(isAlone ? limits : oneCore, memory, Steps(registers[i], effort)));
     }
 
-    private static long Steps(SolverPortfolio portfolio, long effort) => effort * (FirstSteps + (FirstStepsPerOperation * portfolio.Operations));
+    private static long Steps(RegisterHistory register, long effort) => effort * (FirstSteps + (FirstStepsPerOperation * register.Count));
 }
 
 /// <summary>The solvers for one register, each as a function, and a function that tries all of them.</summary>

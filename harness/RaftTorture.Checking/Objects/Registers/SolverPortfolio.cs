@@ -41,9 +41,6 @@ internal sealed class SolverPortfolio(RegisterHistory history)
         public int Share { get; init; } = 1;
     }
 
-    /// <summary>The number of operations.</summary>
-    public int Operations => history.Count;
-
     /// <summary>Runs each solver with a limited number of configurations until one decides.</summary>
     /// <returns>
     /// If undecided, the limit is <see cref="SearchLimit.Steps"/> when another round may help, and otherwise the one that stopped the last

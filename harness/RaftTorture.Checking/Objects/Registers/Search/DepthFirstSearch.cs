@@ -29,18 +29,16 @@ internal sealed class DepthFirstSearch
         _current = _space.Start();
     }
 
-    public static SearchResult Run(RegisterColumns columns, SearchBudget budget, PruningRules rules) =>
-        new DepthFirstSearch(columns, budget, rules).Run();
-
-    private SearchResult Run()
+    public static SearchResult Run(RegisterColumns columns, SearchBudget budget, PruningRules rules)
     {
+        var search = new DepthFirstSearch(columns, budget, rules);
         try
         {
-            return Search();
+            return search.Search();
         }
         catch (DeadlineException)
         {
-            return Undecided(SearchLimit.Time);
+            return search.Undecided(SearchLimit.Time);
         }
     }
 
