@@ -13,14 +13,15 @@ namespace RaftTorture.Checking.Histories;
 /// <remarks>It has a fixed size, and new values replace old ones in the same slot. A miss only costs memory.</remarks>
 internal sealed class RecentValues
 {
+    public const int Slots = 1 << SlotBits;
     private const int SlotBits = 14;
 
     /// <summary>Longer texts are rarely repeated.</summary>
-    private const int MaxSharedBytes = 64;
+    public const int MaxSharedBytes = 64;
 
-    private readonly string?[] _texts = new string?[1 << SlotBits];
-    private readonly Value.Text?[] _textValues = new Value.Text?[1 << SlotBits];
-    private readonly Value.Number?[] _numbers = new Value.Number?[1 << SlotBits];
+    private readonly string?[] _texts = new string?[Slots];
+    private readonly Value.Text?[] _textValues = new Value.Text?[Slots];
+    private readonly Value.Number?[] _numbers = new Value.Number?[Slots];
 
     public RecentLists Lists { get; } = new();
 
@@ -39,7 +40,7 @@ internal sealed class RecentValues
         var utf8 = json.ValueSpan;
         if (json.ValueIsEscaped || utf8.Length > MaxSharedBytes)
             return json.GetString()!;
-        ref var slot = ref _texts[Slot(Hash(utf8))];
+        ref var slot = ref _texts[SlotOf(utf8)];
         if (slot is null || !Ascii.Equals(utf8, slot))
             slot = json.GetString()!;
         return slot;
@@ -47,7 +48,7 @@ internal sealed class RecentValues
 
     public string Text(ReadOnlySpan<char> text)
     {
-        ref var slot = ref _texts[Slot(Hash(text))];
+        ref var slot = ref _texts[SlotOf(text)];
         if (slot is null || !text.SequenceEqual(slot))
             slot = text.ToString();
         return slot;
@@ -58,7 +59,7 @@ internal sealed class RecentValues
     {
         Span<byte> digits = stackalloc byte[20];
         number.TryFormat(digits, out var length);
-        ref var slot = ref _texts[Slot(Hash(digits[..length]))];
+        ref var slot = ref _texts[SlotOf(digits[..length])];
         if (slot is null || !Ascii.Equals(digits[..length], slot))
             slot = number.ToString();
         return slot;
@@ -66,29 +67,29 @@ internal sealed class RecentValues
 
     public Value TextValue(string content)
     {
-        ref var slot = ref _textValues[Slot(Hash(content))];
+        ref var slot = ref _textValues[SlotOf(content)];
         if (slot?.Content != content)
             slot = new Value.Text(content);
         return slot;
     }
 
     /// <summary>Fibonacci hashing (Knuth, volume 3, 6.4): the upper bits of the product depend on all lower bits.</summary>
-    private static int Slot(ulong hash) => (int)((hash * 0x9E3779B97F4A7C15) >> (64 - SlotBits));
+    public static int Slot(ulong hash) => (int)((hash * 0x9E3779B97F4A7C15) >> (64 - SlotBits));
 
-    private static ulong Hash(ReadOnlySpan<byte> bytes)
+    public static int SlotOf(ReadOnlySpan<byte> bytes)
     {
         var hash = 0UL;
         foreach (var each in bytes)
             hash = (hash * 31) + each;
-        return hash;
+        return Slot(hash);
     }
 
-    private static ulong Hash(ReadOnlySpan<char> text)
+    private static int SlotOf(ReadOnlySpan<char> text)
     {
         var hash = 0UL;
         foreach (var each in text)
             hash = (hash * 31) + each;
-        return hash;
+        return Slot(hash);
     }
 }
 
@@ -99,14 +100,12 @@ internal sealed class RecentValues
 /// </summary>
 internal sealed class RecentLists
 {
-    private const int SlotBits = 14;
-
     /// <summary>Lists up to this length are cached whole. Longer ones are compared with the previous list of the same object.</summary>
     private const int MostShort = 4;
 
     private readonly List<Value> _open = [];
-    private readonly Value.Items?[] _short = new Value.Items?[1 << SlotBits];
-    private readonly Growing?[] _growing = new Growing?[1 << SlotBits];
+    private readonly Value.Items?[] _short = new Value.Items?[RecentValues.Slots];
+    private readonly Growing?[] _growing = new Growing?[RecentValues.Slots];
 
     /// <summary>The longest list of an object so far.</summary>
     private sealed class Growing(Value key)
@@ -198,7 +197,7 @@ internal sealed class RecentLists
         var hash = 17UL;
         foreach (var item in items)
             hash = (hash * 31) + (uint)RuntimeHelpers.GetHashCode(item);
-        ref var slot = ref _short[Slot(hash)];
+        ref var slot = ref _short[RecentValues.Slot(hash)];
         if (slot is null || !IsSame(slot.Span, items))
             slot = new Value.Items([.. items]);
         return slot;
@@ -241,7 +240,5 @@ internal sealed class RecentLists
         return true;
     }
 
-    private static int SlotOf(Value key) => Slot((uint)RuntimeHelpers.GetHashCode(key));
-
-    private static int Slot(ulong hash) => (int)((hash * 0x9E3779B97F4A7C15) >> (64 - SlotBits));
+    private static int SlotOf(Value key) => RecentValues.Slot((uint)RuntimeHelpers.GetHashCode(key));
 }

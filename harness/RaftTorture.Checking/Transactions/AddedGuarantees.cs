@@ -42,7 +42,7 @@ internal static class AddedGuarantees
     private static Anomaly? FracturedRead(TransactionTable table, VersionOrders versions, int reader, ConsistencyLevel level,
         Deadline deadline)
     {
-        var reads = Operations(table, reader).Where(read => table.Read[read] is not null).ToLookup(read => table.Key[read]);
+        var reads = table.OperationsOf(reader).Where(read => table.Read[read] is not null).ToLookup(read => table.Key[read]);
         foreach (var seeing in reads.SelectMany(ofKey => ofKey))
         {
             for (var position = 1; position <= versions.Version[seeing]; position++)
@@ -50,7 +50,7 @@ internal static class AddedGuarantees
                 deadline.Tick();
                 var seen = versions.WriteAt(table.Key[seeing], position);
                 var writer = table.TransactionOf[seen];
-                var (missing, missed) = Operations(table, writer).Where(write => table.IsWrite[write] && writer != reader)
+                var (missing, missed) = table.OperationsOf(writer).Where(write => table.IsWrite[write] && writer != reader)
                     .SelectMany(write => reads[table.Key[write]], (write, read) => (Read: read, Write: write))
                     .FirstOrDefault(pair => IsMissed(pair.Read, pair.Write, seeing), (Read: TransactionTable.None, Write: 0));
                 if (missing == TransactionTable.None)
@@ -67,7 +67,4 @@ internal static class AddedGuarantees
         bool IsMissed(int read, int write, int seeing) => (read > seeing || level.Added == AddedGuarantee.ReadAtomic)
             && (versions.Position[write] == 0 || versions.Position[write] > versions.Version[read]);
     }
-
-    private static IEnumerable<int> Operations(TransactionTable table, int transaction) =>
-        Enumerable.Range(table.First[transaction], table.First[transaction + 1] - table.First[transaction]);
 }

@@ -36,12 +36,25 @@ public static class AnomalyClass
 {
     private const int Orders = 3;
 
+    /// <summary>The kinds of cycles, in the order of their classes, each with the weakest isolation that forbids it.</summary>
+    private static readonly (string Name, Isolation ForbiddenBy)[] Cycles =
+    [
+        ("G0", Isolation.ReadUncommitted),
+        ("G1c", Isolation.ReadCommitted),
+        ("G-single", Isolation.SnapshotIsolation),
+        ("G-nonadjacent", Isolation.SnapshotIsolation),
+        ("G2-item", Isolation.Serializable),
+    ];
+
+    /// <summary>By <see cref="TransactionOrder"/>.</summary>
+    private static readonly string[] Suffixes = ["", "-process", "-realtime"];
+
     /// <summary>The name in the literature, such as <c>G-single-realtime</c>.</summary>
     public static string NameOf(ViolationClass kind) => kind switch
     {
         ViolationClass.AbortedRead => "G1a",
         ViolationClass.IntermediateRead => "G1b",
-        >= ViolationClass.G0 and <= ViolationClass.G2ItemRealtime => BaseNameOf((kind - ViolationClass.G0) / Orders) + SuffixOf((TransactionOrder)((kind - ViolationClass.G0) % Orders)),
+        >= ViolationClass.G0 and <= ViolationClass.G2ItemRealtime => CycleOf(kind).Name + Suffixes[(int)OrderOf(kind)],
         ViolationClass.Internal => "internal",
         ViolationClass.DirtyUpdate => "dirty update",
         ViolationClass.LostUpdate => "lost update",
@@ -56,7 +69,7 @@ public static class AnomalyClass
     public static ConsistencyLevel WeakestWithout(ViolationClass kind) => kind switch
     {
         >= ViolationClass.G0 and <= ViolationClass.G2ItemRealtime =>
-            new ConsistencyLevel(IsolationOf((kind - ViolationClass.G0) / Orders), (TransactionOrder)((kind - ViolationClass.G0) % Orders)),
+            new ConsistencyLevel(CycleOf(kind).ForbiddenBy, OrderOf(kind)),
         ViolationClass.PhantomElement or ViolationClass.GarbageRead or ViolationClass.DuplicateElement => new ConsistencyLevel(Isolation.ReadUncommitted, TransactionOrder.Free),
         ViolationClass.Internal or ViolationClass.LostUpdate => new ConsistencyLevel(Isolation.SnapshotIsolation, TransactionOrder.Free),
         _ => new ConsistencyLevel(Isolation.ReadCommitted, TransactionOrder.Free),
@@ -68,27 +81,7 @@ public static class AnomalyClass
     /// <summary>The class of a cycle. Its base is 0 for G0, 1 for G1c, 2 for G-single, 3 for G-nonadjacent and 4 for G2-item.</summary>
     internal static ViolationClass OfCycle(int cycle, TransactionOrder order) => ViolationClass.G0 + (cycle * Orders) + (int)order;
 
-    private static string BaseNameOf(int cycle) => cycle switch
-    {
-        0 => "G0",
-        1 => "G1c",
-        2 => "G-single",
-        3 => "G-nonadjacent",
-        _ => "G2-item",
-    };
+    private static (string Name, Isolation ForbiddenBy) CycleOf(ViolationClass kind) => Cycles[(kind - ViolationClass.G0) / Orders];
 
-    private static Isolation IsolationOf(int cycle) => cycle switch
-    {
-        0 => Isolation.ReadUncommitted,
-        1 => Isolation.ReadCommitted,
-        2 or 3 => Isolation.SnapshotIsolation,
-        _ => Isolation.Serializable,
-    };
-
-    private static string SuffixOf(TransactionOrder order) => order switch
-    {
-        TransactionOrder.Session => "-process",
-        TransactionOrder.RealTime => "-realtime",
-        _ => "",
-    };
+    private static TransactionOrder OrderOf(ViolationClass kind) => (TransactionOrder)((kind - ViolationClass.G0) % Orders);
 }

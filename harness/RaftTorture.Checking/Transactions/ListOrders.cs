@@ -130,8 +130,8 @@ internal static class ListOrders
     {
         var key = table.Key[read];
         var list = table.ListOf(read);
-        var whole = table.ListOf(longest);
-        if (!IsSame(list, whole[..list.Length]))
+        var whole = (Value.Items)table.Read[longest]!;
+        if (!whole.StartsWith((Value.Items)table.Read[read]!))
         {
             Disagree(table, versions, read, longest, anomalies, deadline);
             return;
@@ -140,19 +140,6 @@ internal static class ListOrders
         versions.Version[read] = list.Length;
         for (var i = list.Length; i > 0 && versions.Source[read] == TransactionTable.None; i--)
             versions.Source[read] = versions.WriteAt(key, i);
-    }
-
-    private static bool IsSame(ReadOnlySpan<Value> one, ReadOnlySpan<Value> other)
-    {
-        if (one == other)
-            return true;
-        for (var i = 0; i < one.Length; i++)
-        {
-            if (!ReferenceEquals(one[i], other[i]) && !one[i].Equals(other[i]))
-                return false;
-        }
-
-        return true;
     }
 
     /// <summary>

@@ -205,7 +205,7 @@ internal sealed class OrderSolver(TransactionTable table, ConsistencyLevel level
         }
     }
 
-    private IEnumerable<int> WritesOf(int transaction, int key) => Enumerable.Range(table.First[transaction], table.First[transaction + 1] - table.First[transaction])
+    private IEnumerable<int> WritesOf(int transaction, int key) => table.OperationsOf(transaction)
         .Where(write => table.Key[write] == key && Versions.Position[write] > 0)
         .OrderBy(write => Versions.Position[write]);
 

@@ -132,6 +132,10 @@ internal sealed class TransactionTable
     /// <summary>The number of the transaction that began with the same event.</summary>
     public int NumberOf(Call call) => Calls.CountBelow(call.Invocation.Index, each => each.Invocation.Index);
 
+    /// <summary>The micro-operations of a transaction.</summary>
+    public IEnumerable<int> OperationsOf(int transaction) =>
+        Enumerable.Range(First[transaction], First[transaction + 1] - First[transaction]);
+
     /// <summary>The value that a micro-operation wrote.</summary>
     public Value Written(int operation)
     {

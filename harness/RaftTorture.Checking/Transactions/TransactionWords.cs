@@ -66,7 +66,7 @@ internal sealed class CycleWords(TransactionTable table, VersionOrders versions)
             case Dependency.Session:
                 return $"{from} came before {to}";
             case Dependency.WriteRead:
-                var read = OperationsOf(step.To).First(operation => IsRead(operation) && Source(operation) is not TransactionTable.None and var source && table.TransactionOf[source] == step.From);
+                var read = table.OperationsOf(step.To).First(operation => IsRead(operation) && Source(operation) is not TransactionTable.None and var source && table.TransactionOf[source] == step.From);
                 return $"{to} read {TransactionWords.Value(table, Source(read))} from {TransactionWords.Key(table, read)}, which {from} had {TransactionWords.Written(table)}";
             case Dependency.ReadWrite:
                 var (missing, next) = Missed(step.From, step.To);
@@ -79,23 +79,21 @@ internal sealed class CycleWords(TransactionTable table, VersionOrders versions)
         }
     }
 
-    private IEnumerable<int> OperationsOf(int transaction) => Enumerable.Range(table.First[transaction], table.First[transaction + 1] - table.First[transaction]);
-
     private bool IsRead(int operation) => table.Read[operation] is not null;
 
     private int Source(int read) => DependencyGraph.SourceOf(table, versions, read);
 
     /// <summary>The read of the first transaction and the write of the second that it would have seen if it came later.</summary>
-    private (int Read, int Write) Missed(int reader, int writer) => OperationsOf(reader)
+    private (int Read, int Write) Missed(int reader, int writer) => table.OperationsOf(reader)
         .Where(read => IsRead(read) && versions.Version[read] != TransactionTable.None)
-        .SelectMany(read => OperationsOf(writer)
+        .SelectMany(read => table.OperationsOf(writer)
             .Where(write => table.IsWrite[write] && table.Key[write] == table.Key[read] && (versions.Position[write] == 0 || versions.Position[write] > versions.Version[read]))
             .Select(write => (read, write)))
         .First();
 
-    private (int Earlier, int Later) Overwritten(int first, int second) => OperationsOf(second)
+    private (int Earlier, int Later) Overwritten(int first, int second) => table.OperationsOf(second)
         .Where(later => table.IsWrite[later])
-        .SelectMany(later => OperationsOf(first)
+        .SelectMany(later => table.OperationsOf(first)
             .Where(earlier => table.IsWrite[earlier] && table.Key[earlier] == table.Key[later] && versions.Position[earlier] > 0
                 && (versions.Position[later] == 0 || versions.Position[earlier] < versions.Position[later]))
             .Select(earlier => (earlier, later)))

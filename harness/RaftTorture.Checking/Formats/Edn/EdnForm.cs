@@ -51,21 +51,16 @@ internal enum EdnKind : byte
 /// <remarks>It has a fixed size, and new atoms replace old ones in the same slot.</remarks>
 internal sealed class RecentForms
 {
-    private const int SlotBits = 14;
-
-    /// <summary>Longer tokens are rarely repeated.</summary>
-    private const int MaxSharedBytes = 64;
-
-    private readonly (string Token, EdnForm Atom)[] _slots = new (string, EdnForm)[1 << SlotBits];
+    private readonly (string Token, EdnForm Atom)[] _slots = new (string, EdnForm)[RecentValues.Slots];
 
     public RecentValues Values { get; } = new();
 
     /// <exception cref="HistoryFormatException">The token is not valid UTF-8.</exception>
     public EdnForm Atom(ReadOnlySpan<byte> token, int line)
     {
-        if (token.Length > MaxSharedBytes)
+        if (token.Length > RecentValues.MaxSharedBytes)
             return AtomOf(EdnStringDecoder.Decode(token, line));
-        ref var slot = ref _slots[SlotOf(token)];
+        ref var slot = ref _slots[RecentValues.SlotOf(token)];
         if (slot.Token is null || !Ascii.Equals(token, slot.Token))
         {
             var text = EdnStringDecoder.Decode(token, line);
@@ -101,13 +96,4 @@ internal sealed class RecentForms
     }
 
     private static bool IsNumeric(string token) => char.IsAsciiDigit(token[0]) || (token.Length > 1 && token[0] is '-' or '+' && char.IsAsciiDigit(token[1]));
-
-    /// <summary>FNV-1a, spread by a multiplication.</summary>
-    private static int SlotOf(ReadOnlySpan<byte> token)
-    {
-        var hash = 0xCBF29CE484222325;
-        foreach (var next in token)
-            hash = (hash ^ next) * 0x100000001B3;
-        return (int)((hash * 0x9E3779B97F4A7C15) >> (64 - SlotBits));
-    }
 }

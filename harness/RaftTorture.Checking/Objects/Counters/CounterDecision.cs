@@ -30,7 +30,7 @@ internal static class CounterDecision
         var bounds = new CounterBounds(history, amounts, initial, budget.Deadline);
         if (bounds.MayWrapAround)
             return null;
-        if (bounds.IsBroken)
+        if (bounds.Outside.Count > 0)
             return new SearchResult.Impossible();
         long[] steps = [.. budget.Deadline.Watch(amounts).Where(amount => amount != 0).Distinct()];
         if (steps.Length < 2)
@@ -80,59 +80,39 @@ internal static class CounterDecision
 /// <remarks>These are the bounds of Jepsen's counter checker, extended to negative numbers.</remarks>
 internal sealed class CounterBounds
 {
-    private readonly ModelHistory _history;
-    private readonly long[] _amounts;
-    private readonly (Int128 Up, Int128 Down)[] _endedBefore;
-
-    // Sums of the positive and of the negative amounts: of all invoked additions, and of all completed ones.
-    private (Int128 Up, Int128 Down) _invoked;
-    private (Int128 Up, Int128 Down) _ended;
-
-    /// <summary>The bounds of the last read.</summary>
-    private (Int128 Least, Int128 Most) _bounds;
-
     public CounterBounds(ModelHistory history, long[] amounts, long initial, Deadline deadline)
     {
-        _history = history;
-        _amounts = amounts;
-        _endedBefore = new (Int128, Int128)[history.CertainCount];
+        // Sums of the positive and of the negative amounts: of all invoked additions, and of all completed ones.
+        (Int128 Up, Int128 Down) invoked = default, ended = default;
+        var endedBefore = new (Int128 Up, Int128 Down)[history.CertainCount];
         foreach (var (operation, isEnd) in history.Events(deadline))
         {
-            if (history.IsReadOnly[operation] ? IsOutside(operation, isEnd, initial) : Count(operation, isEnd))
-                Outside.Add((history.Calls[operation], _bounds.Least, _bounds.Most));
+            if (!history.IsReadOnly[operation])
+            {
+                ref var sums = ref isEnd ? ref ended : ref invoked;
+                sums.Up += Math.Max(0, amounts[operation]);
+                sums.Down += Math.Min(0, amounts[operation]);
+            }
+            else if (isEnd)
+            {
+                var least = initial + endedBefore[operation].Up + invoked.Down;
+                var most = initial + endedBefore[operation].Down + invoked.Up;
+                var read = history.Calls[operation];
+                if (read.Result is not Value.Number seen || seen.Content < least || seen.Content > most)
+                    Outside.Add((read, least, most));
+            }
+            else
+            {
+                endedBefore[operation] = ended;
+            }
         }
 
-        MayWrapAround = Math.Max(initial, 0) + _invoked.Up > long.MaxValue || Math.Min(initial, 0) + _invoked.Down <= long.MinValue;
+        MayWrapAround = Math.Max(initial, 0) + invoked.Up > long.MaxValue || Math.Min(initial, 0) + invoked.Down <= long.MinValue;
     }
-
-    /// <summary>Whether a read is outside its bounds.</summary>
-    public bool IsBroken => Outside.Count > 0;
 
     /// <summary>The reads that are outside their bounds, in order of completion.</summary>
     public List<(Call Read, Int128 Least, Int128 Most)> Outside { get; } = [];
 
     /// <summary>Whether the sums, or their negatives, may exceed 64 bits. The solver then gives no result.</summary>
     public bool MayWrapAround { get; }
-
-    private bool IsOutside(int read, bool isEnd, long initial)
-    {
-        if (!isEnd)
-        {
-            _endedBefore[read] = _ended;
-            return false;
-        }
-
-        var (least, most) = (initial + _endedBefore[read].Up + _invoked.Down, initial + _endedBefore[read].Down + _invoked.Up);
-        _bounds = (least, most);
-        return _history.Calls[read].Result is not Value.Number seen || seen.Content < least || seen.Content > most;
-    }
-
-    /// <returns>Always false, because only reads can be out of bounds.</returns>
-    private bool Count(int addition, bool isEnd)
-    {
-        ref var sums = ref isEnd ? ref _ended : ref _invoked;
-        sums.Up += Math.Max(0, _amounts[addition]);
-        sums.Down += Math.Min(0, _amounts[addition]);
-        return false;
-    }
 }

@@ -93,7 +93,7 @@ internal sealed class GrowOnlyChecker
             foreach (var element in Elements(i).Span[_continued[i]..])
             {
                 if (!seen.Add(element))
-                    return Broken(ViolationClass.DuplicateElement, $"process {_readsBySize[i].Call.Process} read {element.Shown()} twice, but it was added once", _additions.Of(element));
+                    return GrowOnlyJudgement.Because(ViolationClass.DuplicateElement, $"process {_readsBySize[i].Call.Process} read {element.Shown()} twice, but it was added once", _additions.Of(element));
             }
         }
 
@@ -107,7 +107,7 @@ internal sealed class GrowOnlyChecker
             if (Grown(i) is not null)
                 continue;
             var (smaller, larger) = (_readsBySize[i - 1].Call, _readsBySize[i].Call);
-            return Broken(ViolationClass.OrderDisagreement, $"the reads by process {smaller.Process} and process {larger.Process} disagree: neither can have grown from the other") with
+            return GrowOnlyJudgement.Because(ViolationClass.OrderDisagreement, $"the reads by process {smaller.Process} and process {larger.Process} disagree: neither can have grown from the other") with
             {
                 Contradiction = [smaller, larger],
             };
@@ -162,19 +162,19 @@ internal sealed class GrowOnlyChecker
     private static GrowOnlyJudgement.Broken Lost(Call read, Call add)
     {
         var sentence = $"the read by process {read.Process} lacks {add.Argument.Shown()}, which had been acknowledged and is lost";
-        return Broken(ViolationClass.LostElement, sentence, add) with { Contradiction = [read, add] };
+        return GrowOnlyJudgement.Because(ViolationClass.LostElement, sentence, add) with { Contradiction = [read, add] };
     }
 
     private static GrowOnlyJudgement.Broken Contradiction(Call first, Call second) => (IsRead(first), IsRead(second)) switch
     {
-        (true, false) => Broken(
+        (true, false) => GrowOnlyJudgement.Because(
             ViolationClass.StaleRead,
             $"the read by process {first.Process} lacks {second.Argument.Shown()}, whose addition had been acknowledged before"),
-        (false, true) => Broken(
+        (false, true) => GrowOnlyJudgement.Because(
             ViolationClass.FutureRead,
             $"process {second.Process} read {first.Argument.Shown()} before process {first.Process} invoked its addition"),
-        (true, true) => Broken(ViolationClass.Inversion, $"process {first.Process} read less than process {second.Process} had read before it"),
-        _ => Broken(
+        (true, true) => GrowOnlyJudgement.Because(ViolationClass.Inversion, $"process {first.Process} read less than process {second.Process} had read before it"),
+        _ => GrowOnlyJudgement.Because(
             ViolationClass.OrderDisagreement,
             $"{first.Argument.Shown()} took effect before {second.Argument.Shown()}, although the addition of "
             + $"{second.Argument.Shown()} was acknowledged before the addition of {first.Argument.Shown()} began"),
@@ -191,9 +191,6 @@ internal sealed class GrowOnlyChecker
     private static string Acknowledged(int count) => count == 1 ? "1 acknowledged element" : $"{count} acknowledged elements";
 
     private static bool IsRead(Call call) => call.F == CollectionRead.F;
-
-    private static GrowOnlyJudgement.Broken Broken(ViolationClass kind, string sentence, params Call[] named) =>
-        new(new Reason(kind, sentence) { Named = named });
 }
 
 /// <summary>

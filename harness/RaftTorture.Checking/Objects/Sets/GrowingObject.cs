@@ -84,14 +84,11 @@ internal sealed record GrowingObject(string F, Growth Growth, Additions Addition
     {
         var start = $"process {read.Process} read {element.Shown()}";
         if (Additions.MayHold(element))
-            return Because(ViolationClass.FutureRead, $"{start} before process {Additions.Of(element).Process} invoked its addition", Additions.Of(element));
+            return GrowOnlyJudgement.Because(ViolationClass.FutureRead, $"{start} before process {Additions.Of(element).Process} invoked its addition", Additions.Of(element));
         return Additions.FailedOf(element) is { } failed
-            ? Because(ViolationClass.AbortedRead, $"{start}, but {WrongFails.Name(failed)} {WrongFails.Ending(failed)}", failed)
+            ? GrowOnlyJudgement.Because(ViolationClass.AbortedRead, $"{start}, but {WrongFails.Name(failed)} {WrongFails.Ending(failed)}", failed)
             : new(ImpossibleValue.Nothing(ViolationClass.PhantomElement, start, "added", element, Additions.Attempted));
     }
-
-    private static GrowOnlyJudgement.Broken Because(ViolationClass kind, string sentence, params Call[] named) =>
-        new(new Reason(kind, sentence) { Named = named });
 }
 
 /// <summary>Which call added which element of a collection.</summary>
@@ -162,6 +159,9 @@ internal abstract record GrowOnlyJudgement
     private GrowOnlyJudgement()
     {
     }
+
+    public static Broken Because(ViolationClass kind, string sentence, params Call[] named) =>
+        new(new Reason(kind, sentence) { Named = named });
 
     /// <summary>The collection is not linearizable.</summary>
     public sealed record Broken(Reason Reason) : GrowOnlyJudgement
