@@ -127,3 +127,13 @@ internal sealed record NodeFailure(string Node, long TimeNs, bool IsAtStart = fa
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasEnded { get; init; }
 }
+
+/// <summary>A checker reads a history and returns a verdict.</summary>
+public interface IChecker
+{
+    string Name { get; }
+
+    /// <param name="history">All events, in real-time order.</param>
+    /// <param name="limits">Limits for the search. If they are reached, the verdict is unknown.</param>
+    Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits);
+}

@@ -9,43 +9,28 @@ namespace RaftTorture.Checking.Objects.KeyValues;
 /// Explains a violation of a key with text: a get returned something that was never there, contains something twice, or lacks an
 /// acknowledged write.
 /// </summary>
-internal sealed class KvReasons
+internal sealed class KvReasons(ModelExplanationContext evidence, Value initial)
 {
-    private readonly ModelExplanationContext _evidence;
-    private readonly Call _culprit;
-    private readonly Value _initialValue;
-    private readonly string _initial;
-    private readonly string _seen;
-
-    private KvReasons(ModelExplanationContext evidence, Value initial)
-    {
-        _evidence = evidence;
-        _culprit = evidence.Culprit;
-        _initialValue = initial;
-        _initial = KvState.TextOf(initial);
-        _seen = KvState.TextOf(evidence.Culprit.Result);
-    }
+    private readonly Call _culprit = evidence.Culprit;
+    private readonly string _seen = KvState.TextOf(evidence.Culprit.Result);
 
     private string Start => $"process {_culprit.Process} got {_culprit.Result.Shown()}";
 
-    /// <param name="initial">The initial value.</param>
-    public static Reason? Find(ModelExplanationContext evidence, Value initial) =>
-        evidence.Culprit is { F: "get", IsOk: true } ? new KvReasons(evidence, initial).Find() : null;
-
-    private Reason? Find() => NeverThere() ?? OtherKind() ?? Twice() ?? Lacking() ?? Inverted();
+    public Reason? Find() =>
+        _culprit is { F: "get", IsOk: true } ? NeverThere() ?? OtherKind() ?? Twice() ?? Lacking() ?? Inverted() : null;
 
     private Reason? NeverThere()
     {
-        if (CanBeMadeOf(_evidence.Known))
+        if (CanBeMadeOf(evidence.Known))
             return null;
-        Call[] failedInTime = [.. _evidence.Failed.Where(call => call.InvokedAt < _culprit.CompletedAt)];
-        if (CanBeMadeOf(_evidence.Calls))
+        Call[] failedInTime = [.. evidence.Failed.Where(call => call.InvokedAt < _culprit.CompletedAt)];
+        if (CanBeMadeOf(evidence.Calls))
             return new Reason(ViolationClass.FutureRead, $"{Start}, but part of it was written only later");
-        if (!CanBeMadeOf([.. _evidence.Calls, .. _evidence.Failed]))
+        if (!CanBeMadeOf([.. evidence.Calls, .. evidence.Failed]))
             return ImpossibleValue.Nothing(ViolationClass.GarbageRead, Start, "wrote", _culprit.Result, Written);
-        if (!CanBeMadeOf([.. _evidence.Known, .. failedInTime]))
+        if (!CanBeMadeOf([.. evidence.Known, .. failedInTime]))
             return new Reason(ViolationClass.FutureRead, $"{Start}, but no write of some part of it had started yet");
-        var failed = Array.Find(failedInTime, call => CanBeMadeOf([.. _evidence.Known, call]))
+        var failed = Array.Find(failedInTime, call => CanBeMadeOf([.. evidence.Known, call]))
             ?? failedInTime.First(call => call.F != "get" && Shows(_seen, call));
         return new Reason(ViolationClass.AbortedRead, $"{Start}, but {WrongFails.Name(failed)}, which wrote a part of it, {WrongFails.Ending(failed)}")
         {
@@ -53,14 +38,14 @@ internal sealed class KvReasons
         };
     }
 
-    private IEnumerable<Value> Written => _evidence.Calls.Concat(_evidence.Failed).Where(call => call.F is "put" or "append").Select(call => call.Argument);
+    private IEnumerable<Value> Written => evidence.Calls.Concat(evidence.Failed).Where(call => call.F is "put" or "append").Select(call => call.Argument);
 
     /// <summary>The same text was there as another kind of value, such as the number 5 instead of the text "5".</summary>
     private Reason? OtherKind()
     {
-        if (!_evidence.IsAlone)
+        if (!evidence.IsAlone)
             return null;
-        Value[] known = [_initialValue, .. Written];
+        Value[] known = [initial, .. Written];
         return !known.Contains(_culprit.Result) && known.Any(_culprit.Result.LooksLike)
             ? ImpossibleValue.Nothing(ViolationClass.GarbageRead, Start, "wrote", _culprit.Result, known)
             : null;
@@ -70,17 +55,17 @@ internal sealed class KvReasons
     /// Reports a write that was applied twice: all parts of the result were written, but no order of them produces it. This requires that
     /// the result ends in an append. Otherwise it may only be the wrong kind of value, such as the empty text instead of null.
     /// </summary>
-    private Reason? Twice() => _evidence.IsAlone && _culprit.Result is Value.Text && Made(_evidence.Known).EndsInAppend
+    private Reason? Twice() => evidence.IsAlone && _culprit.Result is Value.Text && Made(evidence.Known).EndsInAppend
         ? new Reason(ViolationClass.DuplicateApply, $"{Start}, which is possible only if a write took effect twice")
         : null;
 
     private Reason? Lacking()
     {
-        foreach (var write in _evidence.Core.Where(call => call.IsOk && call.F is "put" or "append"))
+        foreach (var write in evidence.Core.Where(call => call.IsOk && call.F is "put" or "append"))
         {
             if (write.CompletedAt < _culprit.InvokedAt
                 && !Shows(_seen, write)
-                && (HadBegunBefore(write) || Replacements(write, _evidence.Known).All(other => !CanBegin(other))))
+                && (HadBegunBefore(write) || Replacements(write, evidence.Known).All(other => !CanBegin(other))))
                 return Lacking(write);
         }
 
@@ -91,18 +76,18 @@ internal sealed class KvReasons
     /// Whether the core shows that part of the result existed before a write. The text then cannot have been replaced after that write.
     /// </summary>
     private bool HadBegunBefore(Call write) =>
-        _evidence.Core.Any(call => call.IsOk && call.F is "put" or "append" && call.CompletedAt < write.InvokedAt && Shows(_seen, call));
+        evidence.Core.Any(call => call.IsOk && call.F is "put" or "append" && call.CompletedAt < write.InvokedAt && Shows(_seen, call));
 
     private Reason Lacking(Call write)
     {
         var staleMs = Milliseconds.Between(write.Completion!, _culprit.Invocation);
         var why = $"{write.F} {write.Argument.Shown()} had been acknowledged {Milliseconds.Before("earlier", staleMs)}";
-        Call[] gets = [.. _evidence.Calls.Where(call => call is { F: "get", IsOk: true } && call.InvokedAt > write.CompletedAt)];
-        var replacedAt = _evidence.Calls.Where(call => IsLaterReplacement(call, write, gets)).Select(call => call.InvokedAt).DefaultIfEmpty(Call.Never).Min();
+        Call[] gets = [.. evidence.Calls.Where(call => call is { F: "get", IsOk: true } && call.InvokedAt > write.CompletedAt)];
+        var replacedAt = evidence.Calls.Where(call => IsLaterReplacement(call, write, gets)).Select(call => call.InvokedAt).DefaultIfEmpty(Call.Never).Min();
         Call[] others = [.. gets.Where(call => call.CompletedAt < replacedAt && call.InvokedAt != _culprit.InvokedAt && !Shows(KvState.TextOf(call.Result), write))];
         var isFound = gets.Any(call => call.InvokedAt > _culprit.CompletedAt && call.CompletedAt < replacedAt && Shows(KvState.TextOf(call.Result), write));
         var finders = gets.Where(call => Shows(KvState.TextOf(call.Result), write));
-        return !isFound && LostWriteEvidence.Confirmation(_culprit, finders, others, isReplaced: replacedAt != Call.Never, _evidence.Calls) is { } second
+        return !isFound && LostWriteEvidence.Confirmation(_culprit, finders, others, isReplaced: replacedAt != Call.Never, evidence.Calls) is { } second
             ? new Reason(ViolationClass.LostWrite, $"{Start}, but {why}, and no later get returned it: it is lost")
             {
                 Named = [second],
@@ -114,7 +99,7 @@ internal sealed class KvReasons
     /// <summary>Reports an inversion: an earlier get returned a later state of the text.</summary>
     private Reason? Inverted()
     {
-        var others = _evidence.Core.Where(call => call.InvokedAt != _culprit.InvokedAt).ToArray();
+        var others = evidence.Core.Where(call => call.InvokedAt != _culprit.InvokedAt).ToArray();
         if (others is not [{ F: "get", IsOk: true } earlier]
             || earlier.CompletedAt > _culprit.InvokedAt
             || !KvState.TextOf(earlier.Result).StartsWith(_seen, StringComparison.Ordinal))
@@ -134,7 +119,7 @@ internal sealed class KvReasons
 
     /// <summary>Puts and deletes that may have taken effect after a write, as far as the core tells.</summary>
     private IEnumerable<Call> Replacements(Call write, IReadOnlyList<Call> calls) => calls.Where(call =>
-        call.F is "put" or "delete" && call.InvokedAt != write.InvokedAt && !(_evidence.IsInCore(call) && call.CompletedAt < write.InvokedAt));
+        call.F is "put" or "delete" && call.InvokedAt != write.InvokedAt && !(evidence.IsInCore(call) && call.CompletedAt < write.InvokedAt));
 
     /// <summary>Whether the result can have grown from this text.</summary>
     private bool CanBegin(Call replacement) => _seen.StartsWith(BeginningOf(replacement), StringComparison.Ordinal);
@@ -152,7 +137,7 @@ internal sealed class KvReasons
     private (bool IsPossible, bool EndsInAppend) Made(IReadOnlyList<Call> calls)
     {
         var (appended, reached) = (new HashSet<string>(calls.Count), new bool[_seen.Length + 1]);
-        Begin(_initial);
+        Begin(KvState.TextOf(initial));
         foreach (var call in calls)
         {
             if (call.F == "append")

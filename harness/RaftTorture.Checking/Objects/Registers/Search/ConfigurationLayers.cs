@@ -66,7 +66,7 @@ internal sealed class ConfigurationLayers
         var row = 0;
         while (!Layer.IsIn(row))
             row++;
-        return LinearizationBuilder.Order(Space, _columns, Paths.PathTo(Layer.PathOf(row)), _budget.Deadline);
+        return new LinearizationBuilder(Space, _columns).Order(Paths.PathTo(Layer.PathOf(row)), _budget.Deadline);
     }
 
     public Checkpoint Save() => new(Time, Layer);

@@ -50,7 +50,7 @@ internal sealed class DepthFirstSearch
             if (_budget.Reached is { } limit)
                 return Undecided(limit);
             if (hasPassedAll)
-                return new SearchResult.Found(LinearizationBuilder.Order(_space, _columns, _choices.Path(), _budget.Deadline));
+                return new SearchResult.Found(new LinearizationBuilder(_space, _columns).Order(_choices.Path(), _budget.Deadline));
             if (!TryNextChoice())
                 return new SearchResult.Impossible();
         }

@@ -6,36 +6,24 @@ namespace RaftTorture.Checking.Objects.Registers.Search;
 /// Converts the moves of a search into an order of all operations. Operations that the pruning rules placed implicitly are inserted where
 /// the rules put them.
 /// </summary>
-internal sealed class LinearizationBuilder
+internal sealed class LinearizationBuilder(ConfigurationSpace space, RegisterColumns columns)
 {
-    private readonly ConfigurationSpace _space;
-    private readonly RegisterColumns _columns;
-    private readonly int[] _usedOf;
-    private readonly bool[] _isPlaced;
+    private readonly int[] _usedOf = new int[space.Classes.Count];
+    private readonly bool[] _isPlaced = new bool[columns.Count];
     private readonly List<int> _order = [];
     private readonly Dictionary<int, List<int>> _hiddenBefore = [];
     private readonly List<int> _openReads = [];
     private int _state = RegisterHistory.InitialState;
     private int _lastBlindWrite;
 
-    private LinearizationBuilder(ConfigurationSpace space, RegisterColumns columns)
-    {
-        (_space, _columns) = (space, columns);
-        _usedOf = new int[space.Classes.Count];
-        _isPlaced = new bool[columns.Count];
-    }
-
     /// <param name="path">The moves in order, each with the event at which it was made.</param>
-    public static int[] Order(ConfigurationSpace space, RegisterColumns columns, IReadOnlyList<(int Time, Move Move)> path, Deadline deadline) =>
-        new LinearizationBuilder(space, columns).Replay(path, deadline);
-
-    private int[] Replay(IReadOnlyList<(int Time, Move Move)> path, Deadline deadline)
+    public int[] Order(IReadOnlyList<(int Time, Move Move)> path, Deadline deadline)
     {
         var next = 0;
-        for (var time = 0; time < _space.Events.Count; time++)
+        for (var time = 0; time < space.Events.Count; time++)
         {
             deadline.Tick();
-            var (operation, isReturn) = _space.Events.At(time);
+            var (operation, isReturn) = space.Events.At(time);
             if (!isReturn)
             {
                 Call(operation);
@@ -54,9 +42,9 @@ internal sealed class LinearizationBuilder
 
     private void Call(int operation)
     {
-        if (!_columns.IsPure(operation))
+        if (!columns.IsPure(operation))
             return;
-        if (_space.IsLegal(operation, _state))
+        if (space.IsLegal(operation, _state))
             Place(operation);
         else
             _openReads.Add(operation);
@@ -66,16 +54,16 @@ internal sealed class LinearizationBuilder
     {
         if (move.HidesDue)
             return;
-        var operation = move.IsUnknown ? _space.Classes.Member(move.UnknownClass, _usedOf[move.UnknownClass]++) : move.Operation;
+        var operation = move.IsUnknown ? space.Classes.Member(move.UnknownClass, _usedOf[move.UnknownClass]++) : move.Operation;
         if (_isPlaced[operation])
             return;
         Place(operation);
-        if (_columns.IsPure(operation))
+        if (columns.IsPure(operation))
             return;
-        _state = _columns.Writes[operation];
-        if (_columns.IsBlindWrite(operation))
+        _state = columns.Writes[operation];
+        if (columns.IsBlindWrite(operation))
             _lastBlindWrite = operation;
-        foreach (var read in _openReads.Where(read => !_isPlaced[read] && _space.IsLegal(read, _state)))
+        foreach (var read in _openReads.Where(read => !_isPlaced[read] && space.IsLegal(read, _state)))
             Place(read);
     }
 
