@@ -96,11 +96,10 @@ internal sealed class CheckBatch(CheckOptions options, bool mustBeExpected, Text
 
     private CheckedFile CheckHistory(CheckTarget target)
     {
-        var file = FileCheck.Run(target, options);
+        (var file, _events) = FileCheck.Run(target, options);
         foreach (var notice in file.Notices)
             error.WriteLine(VisibleText.Sentence($"{target.Path}: {notice}"));
-        _events = file.Events;
-        return file with { Events = [] };
+        return file;
     }
 
     private CheckedFile Bad(CheckTarget target, string problem, long? line)

@@ -28,9 +28,6 @@ public sealed record CheckedFile(CheckTarget Target)
     /// <summary>The format, with <c>gz</c> if the file was compressed.</summary>
     public string FormatWords => IsPacked ? $"{Format} gz" : $"{Format}";
 
-    /// <summary>The events of a history; empty for runs.</summary>
-    public IReadOnlyList<HistoryEvent> Events { get; init; } = [];
-
     /// <summary>Operations of clients, without faults.</summary>
     public int Operations { get; init; }
 

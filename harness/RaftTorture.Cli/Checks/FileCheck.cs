@@ -19,7 +19,7 @@ internal static class FileCheck
     /// <exception cref="HistoryFormatException">The file is not a history, or has operations that the model does not have.</exception>
     /// <exception cref="PlanException">There is no such file, or the options do not fit it.</exception>
     /// <exception cref="TimeoutException">A limit was reached while the file was read.</exception>
-    public static CheckedFile Run(CheckTarget target, CheckOptions asked)
+    public static (CheckedFile File, IReadOnlyList<HistoryEvent> Events) Run(CheckTarget target, CheckOptions asked)
     {
         var options = asked.With(target.Expected);
         var watch = Stopwatch.StartNew();
@@ -37,12 +37,11 @@ internal static class FileCheck
         var model = options.Workload is { } workload
             ? ModelChoice.OfWorkload(workload)
             : new ModelChoice(options.ChosenModel ?? result.Model, result.IsModelRecognised);
-        return new CheckedFile(target)
+        var checkedFile = new CheckedFile(target)
         {
             Verdict = result.Verdict,
             Format = HistoryFormatNames.NameOf(file.Format),
             IsPacked = result.IsPacked,
-            Events = result.Events,
             Operations = result.Operations,
             Keys = result.Keys,
             Model = model with { Initial = result.Initial, SpansKeys = result.SpansKeys },
@@ -51,6 +50,7 @@ internal static class FileCheck
             Judging = watch.Elapsed - reading,
             Notices = result.Notices,
         };
+        return (checkedFile, result.Events);
     }
 
     /// <param name="maxBytes">Null for as much as the machine has.</param>

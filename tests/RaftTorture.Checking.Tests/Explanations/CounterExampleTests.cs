@@ -49,7 +49,7 @@ internal sealed class CounterExampleTests
     public void A_contradiction_reported_by_a_search_is_verified_before_use([Values(0, 3)] int named)
     {
         var key = KeyCalls.Of(Story.Of(Stale)).Single();
-        var real = RegisterOrderSearch.Of(Value.Absent, CheckLimits.None);
+        FindOrder real = new RegisterOrderSearch(Value.Absent, CheckLimits.None).Full;
 
         var example = CounterExample.Find(key, Lying, (known, culprit) => new RegisterOmissionRules(known, culprit), () => false, new OrderSearchResult.Impossible { Contradiction = [key.Calls[named]] });
 
@@ -67,13 +67,13 @@ internal sealed class CounterExampleTests
     {
         var example = Find(Stale, () => --looks < 0);
         Assert.That(example.IsMinimal, Is.False);
-        Assert.That(RegisterOrderSearch.Of(Value.Absent, CheckLimits.None)(example.Core), Is.TypeOf<OrderSearchResult.Impossible>());
+        Assert.That(new RegisterOrderSearch(Value.Absent, CheckLimits.None).Full(example.Core), Is.TypeOf<OrderSearchResult.Impossible>());
     }
 
     [Test]
     public void A_counterexample_is_not_called_minimal_after_an_undecided_search()
     {
-        var real = RegisterOrderSearch.Of(Value.Absent, CheckLimits.None);
+        FindOrder real = new RegisterOrderSearch(Value.Absent, CheckLimits.None).Full;
         var key = KeyCalls.Of(Story.Of(Stale)).Single();
         var example = CounterExample.Find(
             key,
@@ -92,7 +92,7 @@ internal sealed class CounterExampleTests
         [Values(0, 50)] int blindPercent)
     {
         var dice = new Dice(11);
-        var findOrder = RegisterOrderSearch.Of(Value.Absent, CheckLimits.None);
+        FindOrder findOrder = new RegisterOrderSearch(Value.Absent, CheckLimits.None).Full;
         var impossible = 0;
         for (var i = 0; i < 3_000; i++)
         {
@@ -125,7 +125,7 @@ internal sealed class CounterExampleTests
 
     private static CounterExample Find(string story, Func<bool> isExpired) => CounterExample.Find(
         KeyCalls.Of(Story.Of(story)).Single(),
-        RegisterOrderSearch.Of(Value.Absent, CheckLimits.None),
+        new RegisterOrderSearch(Value.Absent, CheckLimits.None).Full,
         (known, culprit) => new RegisterOmissionRules(known, culprit),
         isExpired);
 

@@ -16,7 +16,7 @@ internal sealed class LongHistoryTests
     public void A_stale_read_is_explained_with_at_most_three_searches_of_the_whole_history([Values(0, 2)] int unknownPercent)
     {
         var key = KeyCalls.Of(new HotRegister(Operations, Clients: 20, Values: 0, unknownPercent).Generate(new Dice(17), isStale: true)).Single();
-        var search = RegisterOrderSearch.Of(Value.Absent, CheckLimits.None);
+        FindOrder search = new RegisterOrderSearch(Value.Absent, CheckLimits.None).Full;
         var impossible = (OrderSearchResult.Impossible)search(key.Calls);
         var wholes = 0;
 

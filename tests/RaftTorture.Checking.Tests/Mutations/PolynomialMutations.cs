@@ -30,7 +30,7 @@ internal static class PolynomialMutations
         new("queue", "FifoOrderSearch", "Math.Min(isReady ? Call.Never : FirstDequeueEnd, _emptyAt)", "_emptyAt"),
         new("queue", "FifoOrderSearch", "(isReady && _emptyAt == Call.Never)", "isReady"),
         new("queue", "FifoOrderSearch", "history.Calls[order[dequeued].Dequeue].InvokedAt < firstEnd", "true"),
-        new("queue, values repeat", "FifoPairSearch", "_latestDequeue > firstEnd", "firstEnd < 0"),
+        new("queue, values repeat", "FifoPairSearch", "_latestDequeue > FirstEnd", "FirstEnd < 0"),
         new("queue, values repeat", "FifoPairSearch", " && _history.Calls[enqueue].InvokedAt < invokedBy)", ")"),
         new("queue, values repeat", "FifoPairSearch", "(IsInvokedFirst(dequeue) && ", "(dequeue >= 0 && "),
         new("queue", "QueueDecision", "Math.Max(values.EnqueueInvokedAt(value), values.DequeueInvokedAt(value))", "values.EnqueueInvokedAt(value)"),

@@ -79,7 +79,14 @@ internal sealed class FifoPairSearch
             var isEnqueue = call.F == "enqueue";
             if (isEnqueue || isCertain)
                 _valueOf[i] = numbers.Of(isEnqueue ? call.Argument : call.Result);
-            (isEnqueue ? isCertain ? enqueues : unknownEnqueues : !isCertain ? _unknownDequeues : call.Result is Value.Nil ? empty : dequeues).Add(i);
+            var sameKind = (isEnqueue, isCertain) switch
+            {
+                (true, true) => enqueues,
+                (true, false) => unknownEnqueues,
+                (false, true) => call.Result is Value.Nil ? empty : dequeues,
+                (false, false) => _unknownDequeues,
+            };
+            sameKind.Add(i);
         }
 
         _unknownEnqueues = new List<int>?[numbers.Count];
@@ -236,14 +243,14 @@ internal sealed class FifoPairSearch
         }
     }
 
-    private int FindEmpty()
+    private int FindEmpty() => _latestDequeue > FirstEnd ? None : EmptyInvokedBefore(FirstEnd);
+
+    /// <returns>An open dequeue that found the queue empty and is not taken yet, or -1.</returns>
+    private int EmptyInvokedBefore(int position)
     {
-        var firstEnd = FirstEnd;
-        if (_latestDequeue > firstEnd)
-            return None;
         foreach (var dequeue in _empty.Open)
         {
-            if (!_empty.IsTaken(dequeue) && _history.Calls[dequeue].InvokedAt < firstEnd)
+            if (!_empty.IsTaken(dequeue) && _history.Calls[dequeue].InvokedAt < position)
                 return dequeue;
         }
 
@@ -296,18 +303,7 @@ internal sealed class FifoPairSearch
         return true;
     }
 
-    private bool CanBeEmptyBefore(int position)
-    {
-        if (_empty.FirstEnd < position)
-            return true;
-        foreach (var dequeue in _empty.Open)
-        {
-            if (!_empty.IsTaken(dequeue) && _history.Calls[dequeue].InvokedAt < position)
-                return true;
-        }
-
-        return false;
-    }
+    private bool CanBeEmptyBefore(int position) => _empty.FirstEnd < position || EmptyInvokedBefore(position) != None;
 
     /// <summary>Whether another dequeue of the same value completes before this one and can take its place.</summary>
     private bool IsReplaceable(int dequeue, int first)

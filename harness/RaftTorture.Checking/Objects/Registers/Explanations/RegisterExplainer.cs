@@ -19,21 +19,21 @@ internal static class RegisterExplainer
     /// <param name="impossible">What a search of all calls found, if there was one.</param>
     public static Violation Of(KeyCalls key, Value initial, CheckLimits limits, OrderSearchResult.Impossible? impossible = null)
     {
-        var findOrder = RegisterOrderSearch.Of(initial, limits);
+        var search = new RegisterOrderSearch(initial, limits);
         var example = CounterExample.Find(
             key,
-            findOrder,
+            search.Full,
             (known, culprit) => new RegisterOmissionRules(known, culprit),
             limits.IsExpired,
             impossible,
-            RegisterOrderSearch.Easy(initial, limits),
-            RegisterOrderSearch.Reduced(initial, limits));
+            search.Easy,
+            search.Reduced);
         var unexplained = Reason.Unexplained(example.Culprit, example.Culprit.Describe());
         return example.InTime(key.Calls, limits.IsExpired, Reasoned) ?? example.ToViolation(key, unexplained, []);
 
         Violation Reasoned(IReadOnlyList<Call> calls)
         {
-            var evidence = new RegisterExplanationContext(calls, example, initial, findOrder);
+            var evidence = new RegisterExplanationContext(calls, example, initial, search.Full);
             var forced = ForcedValue.Of(evidence);
             var reason = Reasons.Select(find => find(evidence)).FirstOrDefault(reason => reason is not null)
                 ?? unexplained;
@@ -134,67 +134,64 @@ internal static class TwoValuesAtOnce
 }
 
 /// <summary>The search that explanations of registers use. This is their only connection to the solvers.</summary>
-internal static class RegisterOrderSearch
+/// <param name="limits">If they are reached, the result is undecided.</param>
+internal sealed class RegisterOrderSearch(Value initial, CheckLimits limits)
 {
     /// <summary>The step limit of one search: a fixed part plus a part per call.</summary>
     private const long MaxSteps = 100_000;
 
     private const long MaxStepsPerCall = 20;
 
-    /// <param name="initial">Value of the register before the first write.</param>
-    /// <param name="limits">If they are reached, the result is undecided.</param>
-    public static FindOrder Of(Value initial, CheckLimits limits)
+    private readonly BitmaskTables _tables = new();
+
+    /// <summary>Once the relaxed search has failed to refute an impossible history, it will also fail with more calls omitted.</summary>
+    private bool _isRepetitionInVain;
+
+    public OrderSearchResult Full(IReadOnlyList<Call> calls)
     {
-        var tables = new BitmaskTables();
-        return calls =>
-        {
-            if (limits.IsExpired())
-                return new OrderSearchResult.Undecided();
-            var history = RegisterHistory.Of(calls, initial);
-            return OrderSearchResult.Of(SingleRegisterSolver.Run(history, limits, MaxSteps + (MaxStepsPerCall * calls.Count), tables), history.Calls);
-        };
+        if (limits.IsExpired())
+            return new OrderSearchResult.Undecided();
+        var history = RegisterHistory.Of(calls, initial);
+        return OrderSearchResult.Of(ByAllSolvers(history, calls.Count), history.Calls);
     }
 
     /// <summary>
     /// The search for reduced histories, in which most operations are pending. It first lets each pending operation take effect any number
     /// of times, which proves impossibility sooner.
     /// </summary>
-    public static FindOrder Reduced(Value initial, CheckLimits limits)
+    public OrderSearchResult Reduced(IReadOnlyList<Call> calls)
     {
-        // Once the relaxed search has failed to refute an impossible history, it will also fail with more calls omitted, so it is skipped.
-        var isRepetitionInVain = false;
-        var tables = new BitmaskTables();
-        return calls =>
+        if (limits.IsExpired())
+            return new OrderSearchResult.Undecided();
+        var history = RegisterHistory.Of(calls, initial);
+        using var budget = NewBudget();
+        var result = _isRepetitionInVain
+            ? null
+            : SingleRegisterSolver.ByBitmasks(history, budget, SingleRegisterSolver.FewSteps(history), isRelaxed: true, _tables);
+        if (result is null)
         {
-            if (limits.IsExpired())
-                return new OrderSearchResult.Undecided();
-            var history = RegisterHistory.Of(calls, initial);
-            using var budget = new SearchBudget(limits.IsExpired, new MemoryBudget(limits.MaxBytes), long.MaxValue);
-            var result = isRepetitionInVain ? null : SingleRegisterSolver.ByBitmasks(history, budget, SingleRegisterSolver.FewSteps(history), isRelaxed: true, tables);
-            if (result is null)
-            {
-                result = SingleRegisterSolver.Run(history, limits, MaxSteps + (MaxStepsPerCall * calls.Count), tables);
-                isRepetitionInVain |= result is SearchResult.Impossible;
-            }
+            result = ByAllSolvers(history, calls.Count);
+            _isRepetitionInVain |= result is SearchResult.Impossible;
+        }
 
-            return OrderSearchResult.Of(result, history.Calls);
-        };
+        return OrderSearchResult.Of(result, history.Calls);
     }
 
     /// <summary>
     /// A short search for histories with many unknown operations. If such a history is linearizable, it has many linearizations, and one is
     /// found in about one step per call. If it takes longer, the result is undecided.
     /// </summary>
-    public static FindOrder Easy(Value initial, CheckLimits limits)
+    public OrderSearchResult Easy(IReadOnlyList<Call> calls)
     {
-        var tables = new BitmaskTables();
-        return calls =>
-        {
-            var history = RegisterHistory.Of(calls, initial);
-            using var budget = new SearchBudget(limits.IsExpired, new MemoryBudget(limits.MaxBytes), long.MaxValue);
-            return OrderSearchResult.Of(SingleRegisterSolver.Briefly(history, budget, calls.Count, tables), history.Calls);
-        };
+        var history = RegisterHistory.Of(calls, initial);
+        using var budget = NewBudget();
+        return OrderSearchResult.Of(SingleRegisterSolver.Briefly(history, budget, calls.Count, _tables), history.Calls);
     }
+
+    private SearchResult ByAllSolvers(RegisterHistory history, int calls) =>
+        SingleRegisterSolver.Run(history, limits, MaxSteps + (MaxStepsPerCall * calls), _tables);
+
+    private SearchBudget NewBudget() => new(limits.IsExpired, new MemoryBudget(limits.MaxBytes), long.MaxValue);
 }
 
 /// <summary>
