@@ -199,7 +199,6 @@ internal sealed record ModelDescriptor(string Name, Func<Value?, IChecker> Check
 /// same object.
 /// </summary>
 /// <param name="quick">Its valid and invalid verdicts are always correct.</param>
-/// <param name="functions">The functions that it supports.</param>
 /// <param name="thorough">Supports all functions, but may take long.</param>
 internal sealed class CheckerWithFallback(IChecker quick, IReadOnlyList<string> functions, IChecker thorough) : IChecker
 {

@@ -12,7 +12,8 @@ namespace RaftTorture.Checking.Core;
 /// <param name="forEach">See <see cref="CheckLimits.ForEach"/>; null if all work is done on one core.</param>
 /// <remarks>
 /// Not thread-safe. The time limit is an exception instead of a return value, because it can occur anywhere and partial results are
-/// useless. The caller that returns a verdict turns it into "unknown".
+/// useless. Any method that takes a deadline or a <see cref="SearchBudget"/> may throw <see cref="DeadlineException"/>. The caller that
+/// returns a verdict turns it into "unknown".
 /// </remarks>
 internal sealed class Deadline(Func<bool> isExpired, Action<int, Action<int>>? forEach = null)
 {
@@ -58,7 +59,6 @@ internal sealed class Deadline(Func<bool> isExpired, Action<int, Action<int>>? f
     });
 
     /// <summary>Divides independent work on many items among all cores.</summary>
-    /// <param name="items">The number of items.</param>
     /// <param name="fewest">The minimum number of items in a part.</param>
     /// <param name="work">Takes the index of a part's first item, the index after its last, and a deadline for that part.</param>
     /// <returns>The results of the parts, in their order.</returns>

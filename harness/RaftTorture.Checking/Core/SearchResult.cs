@@ -48,7 +48,6 @@ internal abstract record SearchResult
     }
 }
 
-/// <summary>The limits that can end a search.</summary>
 internal enum SearchLimit
 {
     /// <summary>The step budget. A retry with a larger one may succeed.</summary>

@@ -84,7 +84,6 @@ internal sealed record CounterExample(Call Culprit, IReadOnlyList<Call> Core, bo
 
     /// <summary>Explains the counterexample, if there is time and the core is small enough.</summary>
     /// <param name="calls">All calls of the object.</param>
-    /// <param name="isExpired">Called regularly.</param>
     /// <param name="explain">Returns the violation with its reason for the calls, or null.</param>
     public Violation? InTime(IReadOnlyList<Call> calls, Func<bool> isExpired, Func<IReadOnlyList<Call>, Violation?> explain)
     {
@@ -101,8 +100,6 @@ internal sealed record CounterExample(Call Culprit, IReadOnlyList<Call> Core, bo
     }
 
     /// <summary>Converts the counterexample to the form used in a verdict.</summary>
-    /// <param name="key">The key of the object.</param>
-    /// <param name="reason">The reason for the violation.</param>
     /// <param name="forcing">The operations that determine the state. If there are none, all but the culprit do so together.</param>
     public Violation ToViolation(KeyCalls key, Reason reason, IEnumerable<Call> forcing)
     {

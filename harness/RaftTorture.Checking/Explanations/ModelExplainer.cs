@@ -39,7 +39,6 @@ internal sealed class ModelExplanationContext(IReadOnlyList<Call> calls, Counter
     /// <summary>All operations that did not fail, including later ones, because they show outcomes and later reads.</summary>
     public IReadOnlyList<Call> Calls { get; } = [.. calls.Where(call => call.Outcome != EventType.Fail)];
 
-    /// <summary>The failed operations.</summary>
     public IReadOnlyList<Call> Failed { get; } = [.. calls.Where(call => call.Outcome == EventType.Fail)];
 
     /// <summary>The operations invoked before the culprit completed, as known at that time.</summary>

@@ -10,7 +10,6 @@ namespace RaftTorture.Checking.Explanations;
 /// <param name="calls">Calls of one object, in order of invocation.</param>
 internal delegate OrderSearchResult FindOrder(IReadOnlyList<Call> calls);
 
-/// <summary>The result of a search for an order.</summary>
 internal abstract record OrderSearchResult
 {
     private OrderSearchResult()

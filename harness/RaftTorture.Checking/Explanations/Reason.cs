@@ -35,7 +35,6 @@ internal sealed record ImpossibleValue(ViolationClass Nobody, string Did, string
 {
     /// <param name="culprit">The operation that saw the value.</param>
     /// <param name="deed">What the culprit did, as text after its process.</param>
-    /// <param name="seen">The value.</param>
     /// <param name="writers">All calls that wrote the value or tried to, whatever their outcome.</param>
     /// <param name="attempted">All values that any call wrote or tried to write.</param>
     public Reason? Find(Call culprit, string deed, Value seen, IReadOnlyList<Call> writers, IEnumerable<Value> attempted)

@@ -19,7 +19,6 @@ internal static class ReducedHistory
 {
     /// <summary>A history with the given calls unchanged, and the omitted ones invoked before all of them and never completed.</summary>
     /// <param name="included">The included calls, in order of invocation.</param>
-    /// <param name="omitted">The omitted calls.</param>
     public static IReadOnlyList<Call> History(IReadOnlyList<Call> included, IReadOnlyList<Call> omitted)
     {
         var calls = new List<Call>(included.Count + omitted.Count);

@@ -20,7 +20,6 @@ internal static class WrongFails
     /// <param name="calls">All calls of an object, which are known not to be linearizable.</param>
     /// <param name="culprit">The operation whose completion made the history impossible.</param>
     /// <param name="core">The operations that contradict each other, including the culprit.</param>
-    /// <param name="findOrder">The search.</param>
     /// <param name="isExpired">Called before each search; true ends the search with the result so far.</param>
     /// <returns>
     /// The wrong failures, minimised if there are only a few. Empty if the history stays impossible, or if the search cannot tell.

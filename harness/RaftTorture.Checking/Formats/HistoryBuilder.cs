@@ -4,7 +4,6 @@ namespace RaftTorture.Checking.Formats;
 
 /// <summary>An event as read from a file, and which of its optional fields were present.</summary>
 /// <param name="Event">The event. If the file has no index, the reader assigns one.</param>
-/// <param name="HasIndex">Whether the file has an index.</param>
 /// <param name="HasValue">Whether the file has a value, even if null.</param>
 /// <param name="NamesKey">Whether the file has a key, even if null. The value is then not a pair of key and value.</param>
 internal readonly record struct FileEvent(HistoryEvent Event, bool HasIndex, bool HasValue, bool NamesKey)

@@ -99,7 +99,6 @@ internal static class TextDecoder
     ];
 
     /// <param name="bytes">The file, from its beginning.</param>
-    /// <param name="isPacked">Whether the file was compressed.</param>
     public static PeekableStream Open(Stream bytes, out bool isPacked)
     {
         var raw = new PeekableStream(bytes);

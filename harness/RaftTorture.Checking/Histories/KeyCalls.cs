@@ -47,7 +47,6 @@ internal sealed class KeyCalls
 
     /// <param name="deadline">Null for no time limit.</param>
     /// <returns>The keys in order of first use.</returns>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public static IReadOnlyList<KeyCalls> Of(IReadOnlyList<HistoryEvent> history, Deadline? deadline = null)
     {
         deadline ??= Deadline.None;
@@ -59,7 +58,6 @@ internal sealed class KeyCalls
     }
 
     /// <summary>Treats all calls as operations on one object, whatever their keys.</summary>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public static KeyCalls OfOneObject(IReadOnlyList<HistoryEvent> history, Deadline deadline) =>
         new(key: null, Pairing.Pair(history, deadline), deadline);
 

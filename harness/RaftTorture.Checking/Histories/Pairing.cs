@@ -15,7 +15,6 @@ public static class Pairing
     public static IReadOnlyList<Call> Pair(IReadOnlyList<HistoryEvent> events) => Pair(events, Deadline.None);
 
     /// <inheritdoc cref="Pair(IReadOnlyList{HistoryEvent})"/>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     internal static Call[] Pair(IReadOnlyList<HistoryEvent> events, Deadline deadline)
     {
         events = events is HistoryEvent[] or List<HistoryEvent> ? events : events.ToArray();

@@ -16,7 +16,6 @@ internal sealed class CandidateSets
     /// <param name="calls">
     /// First the operations that took effect, in order of completion, then the unknown ones, in order of invocation.
     /// </param>
-    /// <param name="certainCount">The number of operations that took effect.</param>
     public CandidateSets(Call[] calls, int certainCount, Deadline deadline)
     {
         _openStart = new int[certainCount + 1];
@@ -26,7 +25,6 @@ internal sealed class CandidateSets
         FillUnknown(calls, deadline);
     }
 
-    /// <summary>Memory used, in bytes.</summary>
     public long Bytes => sizeof(int) * (long)_open.Length;
 
     /// <summary>The candidates that took effect; at most one per process.</summary>

@@ -17,12 +17,10 @@ internal static class LinearizationVerifier
     public delegate bool Step<TState>(TState state, Call call, out TState next);
 
     /// <param name="calls">All calls of a register.</param>
-    /// <param name="order">The claimed order.</param>
     /// <param name="initial">Value of the register before the first write.</param>
     /// <param name="certain">How many of the calls certainly took effect, if that is known.</param>
     /// <param name="deadline">Null for no time limit.</param>
     /// <returns>What is wrong with the order, or null.</returns>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public static string? FindFlaw(IEnumerable<Call> calls, Call[] order, Value initial, int? certain = null, Deadline? deadline = null)
     {
         deadline ??= Deadline.None;
@@ -33,8 +31,6 @@ internal static class LinearizationVerifier
     }
 
     /// <param name="calls">All calls of the object.</param>
-    /// <param name="order">The claimed order.</param>
-    /// <param name="initial">The initial state.</param>
     /// <param name="step">What the object does.</param>
     /// <param name="certain">How many of the calls certainly took effect, if that is known.</param>
     /// <param name="deadline">Null for no time limit.</param>

@@ -18,7 +18,6 @@ internal sealed class ModelHistory
     /// <param name="calls">The calls of one object, in order of invocation.</param>
     /// <param name="isReadOnly">See <see cref="Models.IModel{TState}.IsReadOnly"/>.</param>
     /// <param name="looksAtProcess">See <see cref="Models.IModel{TState}.LooksAtProcess"/>.</param>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public ModelHistory(IReadOnlyList<Call> calls, Predicate<Call> isReadOnly, bool looksAtProcess, Deadline deadline)
     {
         _looksAtProcess = looksAtProcess;
@@ -63,11 +62,9 @@ internal sealed class ModelHistory
     /// <summary>Available after <see cref="MakeReady"/>.</summary>
     public CandidateSets Open => _open!;
 
-    /// <summary>Memory used by this object, in bytes.</summary>
     public long Bytes => Open.Bytes + (64L * Calls.Length);
 
     /// <summary>Prepares the tables for a search.</summary>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public void MakeReady(Deadline deadline)
     {
         _classes ??= new OperationClasses(deadline.Watch(Calls), _looksAtProcess);
@@ -75,7 +72,6 @@ internal sealed class ModelHistory
     }
 
     /// <summary>All invocations and completions in real-time order. Unknown operations have no completion.</summary>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public IEnumerable<(int Operation, bool IsEnd)> Events(Deadline deadline)
     {
         var ended = 0;

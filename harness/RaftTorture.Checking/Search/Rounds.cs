@@ -11,7 +11,6 @@ internal static class Rounds
 {
     private const long Growth = 10;
 
-    /// <param name="count">The number of objects.</param>
     /// <param name="search">
     /// Searches one object. Its arguments are the object's number, the factor for its step budget, and whether it is the only one left.
     /// </param>

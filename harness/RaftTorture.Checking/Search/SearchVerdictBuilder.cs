@@ -8,8 +8,6 @@ using RaftTorture.Checking.Verdicts;
 namespace RaftTorture.Checking.Search;
 
 /// <summary>Builds a verdict from the search result of each object. Registers and other models share it.</summary>
-/// <param name="checker">The checker's name.</param>
-/// <param name="limits">The limits of the check.</param>
 internal sealed class SearchVerdictBuilder(string checker, CheckLimits limits)
 {
     /// <summary>Returns what is wrong with an order of an object's calls, or null.</summary>
@@ -21,8 +19,6 @@ internal sealed class SearchVerdictBuilder(string checker, CheckLimits limits)
     /// <summary>Whether the result of a successful call depends on the state of its object.</summary>
     public required Predicate<Call> ShowsState { get; init; }
 
-    /// <param name="keys">The objects.</param>
-    /// <param name="results">The result for each object.</param>
     /// <param name="searched">For each object, the calls to whose indexes its result refers, and how many of them certainly took effect.</param>
     /// <param name="validSummary">The summary if all objects are linearizable.</param>
     public Verdict Of(IReadOnlyList<KeyCalls> keys, SearchResult[] results, Func<int, (IReadOnlyList<Call> Calls, int CertainCount)> searched, string validSummary)

@@ -130,7 +130,6 @@ internal interface IStreamedObject
     /// <summary>The number of values, zones and open operations in memory.</summary>
     int RetainedCount { get; }
 
-    /// <param name="invocation">An operation on this object.</param>
     /// <param name="at">Its position in the history.</param>
     EndCall Begin(HistoryEvent invocation, long at);
 }

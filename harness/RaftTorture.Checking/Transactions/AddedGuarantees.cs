@@ -7,7 +7,6 @@ namespace RaftTorture.Checking.Transactions;
 internal static class AddedGuarantees
 {
     /// <returns>Null if the guarantee holds.</returns>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public static Violation? Find(TransactionTable table, ConsistencyLevel level, Deadline deadline)
     {
         var anomalies = new AnomalyLog();

@@ -4,7 +4,6 @@ using RaftTorture.Checking.Results;
 namespace RaftTorture.Checking.Transactions;
 
 /// <summary>An example of an anomaly.</summary>
-/// <param name="Class">Its class.</param>
 /// <param name="Transactions">The transactions that show it, by number.</param>
 /// <param name="Sentences">The explanation, one sentence per step.</param>
 internal sealed record Anomaly(ViolationClass Class, IReadOnlyList<int> Transactions, IReadOnlyList<string> Sentences)

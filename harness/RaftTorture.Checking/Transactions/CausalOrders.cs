@@ -9,7 +9,6 @@ namespace RaftTorture.Checking.Transactions;
 internal static class CausalOrders
 {
     /// <param name="order">The additional order to respect.</param>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public static ProbableOrders Of(TransactionTable table, TransactionOrder order, Deadline deadline)
     {
         var versions = new VersionOrders(table, [.. table.Keys.Select(_ => Array.Empty<int>())]);

@@ -37,9 +37,7 @@ internal sealed class CycleSearch
     }
 
     /// <summary>Returns one short cycle of each class in the graph. A class is left out if a class that was found implies it.</summary>
-    /// <param name="table">The transactions.</param>
     /// <param name="graph">Their dependencies, with real time.</param>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public static IReadOnlyList<Cycle> Find(TransactionTable table, Digraph graph, Deadline deadline)
     {
         var cyclic = graph.ComponentsOf(Data | Dependency.Session | Dependency.RealTime | Dependency.Relay, deadline);

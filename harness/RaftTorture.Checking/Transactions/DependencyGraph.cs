@@ -13,7 +13,6 @@ internal static class DependencyGraph
 {
     /// <param name="order">The additional order to include as edges.</param>
     /// <param name="used">The builder of an earlier graph, whose memory is reused. That graph becomes invalid.</param>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public static Digraph Of(TransactionTable table, VersionOrders versions, TransactionOrder order, Deadline deadline, Digraph.Builder? used = null) =>
         (used ?? new Digraph.Builder()).Build(table.Count, edges =>
         {

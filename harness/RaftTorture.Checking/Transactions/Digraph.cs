@@ -50,7 +50,6 @@ internal sealed class Digraph
     /// <returns>
     /// For each node the number of its component, from 0; <see cref="Components.Alone"/> if it is on no cycle. The graph has no edge from a node to itself.
     /// </returns>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public Components ComponentsOf(Dependency allowed, Deadline deadline, Components? used = null)
     {
         // The earliest node that each one is known to reach, by order of visit from 1. Those of finished components get a larger number.
@@ -127,7 +126,6 @@ internal sealed class Digraph
     /// Builds a graph whose cycles are exactly those that snapshot isolation forbids: cycles without two consecutive anti-dependencies
     /// (Cerone and Gotsman 2016). Node n becomes 2n and 2n + 1. The latter is reached by an anti-dependency, and none leaves it.
     /// </summary>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public Digraph Doubled(Deadline deadline)
     {
         return new Builder().Build(Count * 2, edges =>

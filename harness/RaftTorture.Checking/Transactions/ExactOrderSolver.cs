@@ -47,7 +47,6 @@ internal sealed class ExactOrderSolver
     }
 
     /// <summary>The transactions that write one key, and the readers of each write.</summary>
-    /// <param name="key">The key.</param>
     /// <param name="writers">The writers in their probable order, which also numbers them.</param>
     /// <param name="known">How many of them certainly come first.</param>
     /// <param name="start">The offset of this key's pairs in <see cref="_isBefore"/>.</param>

@@ -9,7 +9,6 @@ namespace RaftTorture.Checking.Transactions;
 /// </summary>
 internal static class ListOrders
 {
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public static VersionOrders Of(TransactionTable table, AnomalyLog anomalies, Deadline deadline)
     {
         var longest = LongestReads(table, deadline);
@@ -69,7 +68,6 @@ internal static class ListOrders
     }
 
     /// <summary>Truncates each key's order to the prefix that all reads agree on.</summary>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public static VersionOrders Undisputed(TransactionTable table, VersionOrders versions, Deadline deadline)
     {
         var lengths = Enumerable.Range(0, table.Keys.Count).Select(versions.LengthOf).ToArray();

@@ -7,7 +7,6 @@ namespace RaftTorture.Checking.Transactions;
 /// <param name="Known">For each key how many of them are certain to come first, in this order.</param>
 internal sealed record ProbableOrders(int[][] Writes, int[] Known);
 
-/// <summary>The answer of <see cref="OrderSolver"/>.</summary>
 internal enum OrderAnswer
 {
     /// <summary>Some order of the writes explains all results.</summary>
@@ -29,8 +28,6 @@ internal enum OrderAnswer
 /// transactions allows no order. Transactions that were once on a cycle together stay in one group, so the groups grow in each round, and
 /// at worst the last round solves all transactions together.
 /// </remarks>
-/// <param name="table">The transactions.</param>
-/// <param name="level">The level to check.</param>
 /// <param name="orders">What is known of the orders; they are corrected.</param>
 /// <param name="first">The reads placed in these orders. The caller must not use it again, because later orders reuse its memory.</param>
 /// <param name="place">Places the reads in corrected orders, in the memory of an earlier result.</param>
@@ -56,7 +53,6 @@ internal sealed class OrderSolver(TransactionTable table, ConsistencyLevel level
     /// <summary>The transactions that allow no order together, if there are any.</summary>
     public IReadOnlyList<int> Contradiction { get; private set; } = [];
 
-    /// <param name="maxBytes">The memory limit.</param>
     /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public OrderAnswer Solve(long maxBytes)
     {

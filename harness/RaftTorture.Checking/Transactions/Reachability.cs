@@ -3,7 +3,6 @@ using RaftTorture.Checking.Core;
 namespace RaftTorture.Checking.Transactions;
 
 /// <summary>The transitive closure of "must come before" over a few transactions.</summary>
-/// <param name="transactions">The number of transactions.</param>
 /// <param name="hasSnapshots">
 /// Whether the level is snapshot isolation, which allows cycles with two consecutive anti-dependencies. Each transaction then has two
 /// nodes, as in <see cref="Digraph.Doubled"/>.

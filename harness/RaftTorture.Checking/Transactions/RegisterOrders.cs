@@ -8,7 +8,6 @@ namespace RaftTorture.Checking.Transactions;
 internal static class RegisterOrders
 {
     /// <summary>Orders the writes of each key as the transactions probably took effect (<see cref="SerialOrderHeuristic"/>).</summary>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public static ProbableOrders Of(TransactionTable table, Deadline deadline) => InOrder(table, new SerialOrderHeuristic(table, deadline).Run());
 
     /// <summary>Orders the writes of each key by the given order of transactions.</summary>

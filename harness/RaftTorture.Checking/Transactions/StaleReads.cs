@@ -29,7 +29,6 @@ internal sealed class StaleReads
     }
 
     /// <returns>The transactions that show the first stale read, in order of invocation; null if there is none.</returns>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public static List<int>? Find(TransactionTable table, Deadline deadline)
     {
         var (reads, ended) = (new StaleReads(table), 0);

@@ -49,9 +49,6 @@ internal sealed class TransactionAnalysis
     public IReadOnlyList<ConsistencyLevel> Possible => [.. _possible.Where(level => !_possible.Exists(other => other != level && other.Implies(level)))];
 
     /// <param name="table">The transactions, none of which wrote a value that its key already had.</param>
-    /// <param name="level">The level that is asked for.</param>
-    /// <param name="maxBytes">The memory limit.</param>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public static TransactionAnalysis Of(TransactionTable table, ConsistencyLevel level, long maxBytes, Deadline deadline) => new(table, level, maxBytes, deadline, isExplained: true);
 
     /// <summary>Whether a level is possible, without a search for anomalies and for other levels.</summary>

@@ -42,7 +42,6 @@ internal sealed class TransactionTable
     private int _count;
 
     /// <exception cref="HistoryFormatException">An operation is not a transaction over such objects.</exception>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public TransactionTable(IReadOnlyList<Call> calls, TransactionObjects objects, Value initial, Deadline deadline)
     {
         (Calls, Objects, Initial, _deadline) = (calls, objects, initial, deadline);
@@ -136,7 +135,6 @@ internal sealed class TransactionTable
     public IEnumerable<int> OperationsOf(int transaction) =>
         Enumerable.Range(First[transaction], First[transaction + 1] - First[transaction]);
 
-    /// <summary>The value that a micro-operation wrote.</summary>
     public Value Written(int operation)
     {
         var transaction = TransactionOf[operation];

@@ -10,7 +10,6 @@ internal sealed class VersionOrders
     private readonly int[] _writes;
     private readonly bool[] _hasHappened;
 
-    /// <param name="table">The transactions.</param>
     /// <param name="orders">
     /// For each key its writes in order, as micro-operations. <see cref="TransactionTable.None"/> stands for an element that does not count.
     /// </param>

@@ -12,7 +12,6 @@ internal static class KeyVerdicts
     /// <summary>For up to this many invalid keys, the other keys are searched for a value that was read but never written.</summary>
     private const int MaxSearchedElsewhere = 20;
 
-    /// <param name="checker">The checker's name.</param>
     /// <param name="keys">All keys of the history.</param>
     /// <param name="parts">The verdicts on keys that are not simply valid.</param>
     /// <param name="validSummary">The summary if all keys are valid.</param>
@@ -92,7 +91,6 @@ internal static class KeyVerdicts
     /// <summary>Larger counterexamples are not useful as evidence.</summary>
     private const int LargestEvidence = 200;
 
-    /// <summary>The verdict on an invalid key.</summary>
     public static Verdict Reject(string checker, KeyCalls key, Violation violation) => new(checker, Validity.Invalid, violation.Sentence)
     {
         Key = key.Key,

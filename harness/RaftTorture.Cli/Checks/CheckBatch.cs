@@ -35,7 +35,6 @@ internal sealed class CheckBatch(CheckOptions options, bool mustBeExpected, Text
     }
 
     /// <summary>The HTML report of a single history or run; null if it could not be checked.</summary>
-    /// <param name="only">The history or run.</param>
     /// <param name="command">The command line that checked it.</param>
     public string? Report(CheckedFile only, string command) =>
         only.Verdict is null ? null : _run is null ? HistoryReport.Render(only, _events, command) : File.ReadAllText(RunDirectory.Open(only.Target.Path).Report);
@@ -117,7 +116,6 @@ internal static class HistoryReport
     private const int MaxClients = 200;
 
     /// <param name="file">Its verdict is not null.</param>
-    /// <param name="events">The history.</param>
     /// <param name="command">The command that checks it again.</param>
     public static string Render(CheckedFile file, IReadOnlyList<HistoryEvent> events, string command)
     {

@@ -5,7 +5,6 @@ using RaftTorture.Scenarios.Plans;
 namespace RaftTorture.Cli.Checks;
 
 /// <summary>A history or a run directory to check.</summary>
-/// <param name="Path">The path of the file or directory.</param>
 /// <param name="Name">The name in the table.</param>
 /// <param name="Expected">The expected result, if an index has one.</param>
 /// <param name="Problem">Why it cannot be checked, worded to follow the path; null if it can.</param>

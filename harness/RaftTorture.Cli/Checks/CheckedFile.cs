@@ -5,7 +5,6 @@ using RaftTorture.Checking.Histories;
 namespace RaftTorture.Cli.Checks;
 
 /// <summary>The result for one file: a verdict, or the reason why it could not be read.</summary>
-/// <param name="Target">The file or run.</param>
 public sealed record CheckedFile(CheckTarget Target)
 {
     /// <summary>Null if there is a <see cref="Problem"/>.</summary>
@@ -14,7 +13,6 @@ public sealed record CheckedFile(CheckTarget Target)
     /// <summary>Why the file could not be read, worded to follow its name.</summary>
     public string? Problem { get; init; }
 
-    /// <summary>The exit code of a problem.</summary>
     public int ProblemExitCode { get; init; } = Engine.ExitCode.BadArguments;
 
     /// <summary>The line number of the problem, if it is in one line.</summary>
@@ -33,7 +31,6 @@ public sealed record CheckedFile(CheckTarget Target)
 
     public int Keys { get; init; }
 
-    /// <summary>The model that was used.</summary>
     public ModelChoice? Model { get; init; }
 
     /// <summary>Null for runs, whose histories need no interpretation.</summary>

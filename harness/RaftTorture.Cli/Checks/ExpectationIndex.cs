@@ -64,7 +64,6 @@ public static class ExpectationIndex
     }
 }
 
-/// <summary>An entry of an index.</summary>
 /// <param name="line">The line on which it starts.</param>
 internal sealed class IndexEntry(JsonElement entry, string path, int line)
 {

@@ -3,7 +3,6 @@ using RaftTorture.Checking.Histories;
 namespace RaftTorture.Checking.Formats.Edn;
 
 /// <summary>The fields of one operation in Jepsen's format, before they are interpreted.</summary>
-/// <param name="line">Its line number.</param>
 internal struct EdnOperation(int line)
 {
     // Older histories have no index. Porcupine's key-value logs have a key beside the value. What a failed cas observed is a RaftTorture extension.
@@ -15,7 +14,6 @@ internal struct EdnOperation(int line)
     private string? _misspelling;
     private bool _isFinal, _hasOtherTime;
 
-    /// <summary>Reads a map.</summary>
     /// <exception cref="HistoryFormatException">The form is not an operation, or its value cannot be checked.</exception>
     public static EdnEvent Read(ref EdnParser parser)
     {

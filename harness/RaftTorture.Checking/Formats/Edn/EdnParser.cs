@@ -41,7 +41,6 @@ internal ref struct EdnParser
     /// <summary>The text that has not been read yet.</summary>
     public readonly ReadOnlySpan<byte> Rest => _utf8[_at..];
 
-    /// <summary>Moves to the next form.</summary>
     /// <returns>False at the end of the text.</returns>
     public bool MoveToForm()
     {

@@ -13,7 +13,6 @@ internal sealed class TransferHistory
     private readonly long[][] _balances;
     private readonly ulong[] _factors;
 
-    /// <param name="history">The calls.</param>
     /// <param name="initial">The initial balance of each account.</param>
     public TransferHistory(ModelHistory history, long[] initial)
     {

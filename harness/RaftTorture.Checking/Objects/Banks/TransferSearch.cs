@@ -30,7 +30,6 @@ internal sealed class TransferSearch
     private TransferSearch(TransferHistory history, TransferMoves moves, SearchBudget budget) => (_end, _moves, _budget) = (history.CertainCount, moves, budget);
 
     /// <returns>Null if no order was found quickly, which proves nothing.</returns>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public static SearchResult? Run(TransferHistory history, SearchBudget budget)
     {
         if (!budget.TryTake(history.Bytes))

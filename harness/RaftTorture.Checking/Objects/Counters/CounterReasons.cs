@@ -8,7 +8,6 @@ namespace RaftTorture.Checking.Objects.Counters;
 internal static class CounterReasons
 {
     /// <param name="amountOf">The amount that a call adds; 0 for reads.</param>
-    /// <param name="initial">The initial value.</param>
     public static Reason? Find(ModelExplanationContext evidence, Func<Call, long> amountOf, long initial)
     {
         var additions = evidence.Known.Select(call => (Call: call, Amount: amountOf(call))).Where(addition => addition.Amount != 0).ToArray();

@@ -70,7 +70,6 @@ internal sealed class FifoOrderSearch
 
     private int FirstDequeueEnd => _values.DequeueCompletedAt(_members[_byDequeueEnd[_dequeueEnds]]);
 
-    /// <param name="members">The values to sort.</param>
     /// <param name="emptyAt">The moment by which all of them must have left, or <see cref="Call.Never"/>.</param>
     public static Result Of(QueueValues values, int[] members, int emptyAt, Deadline deadline) => new FifoOrderSearch(values, members, emptyAt, deadline).Run();
 

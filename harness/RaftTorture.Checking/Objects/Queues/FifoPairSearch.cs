@@ -112,7 +112,6 @@ internal sealed class FifoPairSearch
     private readonly record struct Stage(int First, int Tried, int Length, int LatestDequeue);
 
     /// <returns>Null if it gave up, or if a null was enqueued, which looks like an empty queue.</returns>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public static SearchResult? Run(ModelHistory history, SearchBudget budget)
     {
         if (budget.Deadline.Watch(history.Calls).Any(call => call is { F: "enqueue", Argument: Value.Nil }))

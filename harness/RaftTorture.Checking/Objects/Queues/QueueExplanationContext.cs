@@ -28,7 +28,6 @@ internal sealed class QueueExplanationContext
     /// <summary>The values that were certainly in the queue for some time, according to the core.</summary>
     public IReadOnlyList<Presence> InFor { get; }
 
-    /// <summary>Whether the value was in the queue at first.</summary>
     public bool IsInitial(Value value) => _initial.Contains(value);
 
     /// <summary>All calls that tried to enqueue the value, whatever their outcome and time.</summary>
@@ -86,6 +85,5 @@ internal static class QueueCallExtensions
     /// <summary>The value that a dequeue returned; null if it returned none or its outcome is unknown.</summary>
     public static Value? Taken(this Call call) => call is { F: DequeueF, IsOk: true, Result: not Value.Nil } ? call.Result : null;
 
-    /// <summary>Whether a dequeue found the queue empty.</summary>
     public static bool FoundNothing(this Call call) => call is { F: DequeueF, IsOk: true, Result: Value.Nil };
 }

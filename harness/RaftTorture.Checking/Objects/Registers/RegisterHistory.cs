@@ -12,7 +12,6 @@ namespace RaftTorture.Checking.Objects.Registers;
 /// <param name="Operations">What each operation does.</param>
 /// <param name="Calls">The calls of <paramref name="Operations"/>, in the same order.</param>
 /// <param name="CertainCount">The number of certain operations. The others are unknown and optional.</param>
-/// <param name="ValueCount">The number of different values.</param>
 internal sealed record RegisterHistory(
     ArraySegment<RegisterOperation> Operations,
     ArraySegment<Call> Calls,
@@ -26,7 +25,6 @@ internal sealed record RegisterHistory(
 
     private RegisterColumns? _columns;
 
-    /// <summary>The number of operations.</summary>
     public int Count => Operations.Count;
 
     public const string ReadF = "read";
@@ -41,14 +39,12 @@ internal sealed record RegisterHistory(
     public static bool ShowsState(Call call) => call.F != WriteF;
 
     /// <summary>The operations as arrays.</summary>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public RegisterColumns Columns(Deadline deadline) => _columns ??= new RegisterColumns(this, deadline);
 
     /// <param name="calls">The calls of one key, in order of invocation.</param>
     /// <param name="initial">Value of the register before the first write.</param>
     /// <param name="deadline">Null for no time limit.</param>
     /// <exception cref="HistoryFormatException">A register does not have this operation.</exception>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public static RegisterHistory Of(IReadOnlyList<Call> calls, Value initial, Deadline? deadline = null)
     {
         var numbers = new ValueNumbers(calls.Count);

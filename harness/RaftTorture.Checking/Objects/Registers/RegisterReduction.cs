@@ -36,7 +36,6 @@ internal sealed class RegisterReduction(IChecker otherwise, Value initial, Func<
     });
 
     /// <returns>The history as register events, at the same positions; null if an event cannot be translated.</returns>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     private HistoryEvent[]? Translate(IReadOnlyList<HistoryEvent> history, Deadline deadline)
     {
         var registers = new HistoryEvent[history.Count];
@@ -77,7 +76,6 @@ internal sealed class RegisterReduction(IChecker otherwise, Value initial, Func<
 }
 
 /// <summary>Replaces the register events in a verdict with the object's original events.</summary>
-/// <param name="name">The name of the checker.</param>
 /// <param name="history">The events, in order of their index.</param>
 internal sealed class OriginalEvents(string name, IReadOnlyList<HistoryEvent> history)
 {

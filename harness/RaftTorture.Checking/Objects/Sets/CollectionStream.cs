@@ -52,7 +52,6 @@ internal sealed class CollectionStream(string addition, IGrowthOrder order) : IS
         };
     }
 
-    /// <summary>The addition failed.</summary>
     private string? Failed(StreamedElement element)
     {
         if (element.IsSeen)

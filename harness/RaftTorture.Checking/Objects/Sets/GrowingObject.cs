@@ -6,7 +6,6 @@ namespace RaftTorture.Checking.Objects.Sets;
 
 /// <summary>A collection with all elements of its whole history. The explanation of a violation needs them, the verdict does not.</summary>
 /// <param name="F">The function that adds an element.</param>
-/// <param name="Growth">How it may grow.</param>
 /// <param name="Additions">All additions in the history.</param>
 internal sealed record GrowingObject(string F, Growth Growth, Additions Additions)
 {

@@ -152,7 +152,6 @@ internal sealed class ReappearedValue
 /// The culprit saw an old value. All writes of it took effect before another operation that wrote or saw a different value and had returned
 /// before the culprit was invoked.
 /// </summary>
-/// <param name="Evidence">The violation.</param>
 /// <param name="Value">The old value that the culprit saw.</param>
 /// <param name="Between">The operation that shows that the value had been replaced.</param>
 /// <param name="LatestEffect">The position in the history by which the value was last written.</param>

@@ -198,7 +198,6 @@ internal sealed class RegisterOrderSearch(Value initial, CheckLimits limits)
 /// An interval in which a value must have been present: from the first return of an operation that wrote or saw it to the last invocation
 /// of one that saw it. Only for values that were written once (the forward zones of Gibbons and Korach 1997).
 /// </summary>
-/// <param name="Value">The value.</param>
 /// <param name="First">The operation that returned first; null for the initial value.</param>
 /// <param name="Last">The operation that was invoked last.</param>
 internal sealed record ForcedValue(Value Value, Call? First, Call Last)

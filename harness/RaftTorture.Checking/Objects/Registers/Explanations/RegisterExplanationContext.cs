@@ -6,9 +6,7 @@ namespace RaftTorture.Checking.Objects.Registers.Explanations;
 
 /// <summary>The data from which a violation of a register is explained.</summary>
 /// <param name="calls">All calls of the key, including later ones, because they show outcomes and later reads.</param>
-/// <param name="example">The counterexample.</param>
 /// <param name="initial">Value of the register before the first write.</param>
-/// <param name="findOrder">The search.</param>
 internal sealed class RegisterExplanationContext(IReadOnlyList<Call> calls, CounterExample example, Value initial, FindOrder findOrder)
 {
     private readonly ILookup<Value, Call> _writers = calls.Where(call => call.Attempted() is not null).ToLookup(call => call.Attempted()!);

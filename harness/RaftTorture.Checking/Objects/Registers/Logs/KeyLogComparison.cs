@@ -119,8 +119,6 @@ internal sealed class KeyLogComparison
 }
 
 /// <summary>A result that the committed log cannot explain.</summary>
-/// <param name="Sentence">Describes the contradiction.</param>
-/// <param name="Calls">The operations involved.</param>
 internal sealed record LogContradiction(string Sentence, params IReadOnlyList<Call> Calls)
 {
     /// <summary>Describes a call in such a sentence.</summary>

@@ -90,7 +90,6 @@ internal sealed partial class BitmaskSearch
     /// <param name="isRelaxed">See <see cref="ConfigurationSpace"/>.</param>
     /// <param name="tables">Tables to reuse from an earlier search; null for new ones.</param>
     /// <returns>Null if too many operations overlap, if more steps are needed, or if only the relaxed problem has an order.</returns>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public static SearchResult? Run(RegisterColumns columns, SearchBudget budget, long maxSteps, bool isRelaxed, BitmaskTables? tables = null)
     {
         if (!budget.TryTake((long)BytesPerOperation * columns.Count))

@@ -86,7 +86,6 @@ internal sealed class ConfigurationSpace
             AnswerReads(configuration, state);
     }
 
-    /// <summary>Whether an operation is possible in a state.</summary>
     public bool IsLegal(int operation, int state) =>
         (_columns.Requires[operation] == RegisterOperation.Anything || _columns.Requires[operation] == state) && _columns.Forbids[operation] != state;
 

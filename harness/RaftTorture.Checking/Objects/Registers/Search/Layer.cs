@@ -37,7 +37,6 @@ internal sealed class Layer
         (_words, _before, _paths) = (new ulong[FirstRows * _wordsEach], new int[FirstRows], new int[FirstRows]);
     }
 
-    /// <summary>The number of configurations.</summary>
     public int Count { get; private set; }
 
     /// <summary>The number of rows in use, including removed ones.</summary>

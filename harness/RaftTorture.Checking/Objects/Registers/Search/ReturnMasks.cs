@@ -65,7 +65,6 @@ internal sealed class ReturnMasks
     public ulong UnknownCas(int expected) => _unknownCas?[expected] ?? 0;
 
     /// <returns>Null if too many operations overlap, or are unknown.</returns>
-    /// <exception cref="DeadlineException">The time limit was reached.</exception>
     public static ReturnMasks? Of(RegisterColumns columns, Deadline deadline)
     {
         var masks = new ReturnMasks(columns, deadline);

@@ -54,7 +54,6 @@ internal sealed class SearchEvents
     /// <returns>The operation, and whether the event is its return.</returns>
     public (int Operation, bool IsReturn) At(int time) => _entries[time] < 0 ? (~_entries[time], true) : (_entries[time], false);
 
-    /// <summary>The number of returns before an event.</summary>
     public int ReturnsBefore(int time)
     {
         var count = 0;

@@ -113,7 +113,6 @@ internal sealed class RegisterStream : IStreamedObject
         return null;
     }
 
-    /// <summary>A write or cas succeeded.</summary>
     private string? Succeeded(StreamedValue value, long at)
     {
         if (Happened(value, at) is { } impossible)
@@ -122,7 +121,6 @@ internal sealed class RegisterStream : IStreamedObject
         return null;
     }
 
-    /// <summary>A write or cas failed.</summary>
     private string? Failed(StreamedValue value)
     {
         if (value.Chain is not null)

@@ -52,7 +52,6 @@ internal sealed class ValueChain
     /// <param name="horizon">No operation that may still report a value was invoked before this position.</param>
     public IReadOnlyList<StreamedValue> Trim(long horizon) => Take(Math.Max(0, _values.FindIndex(value => value.ReplacedAt >= horizon)));
 
-    /// <summary>Removes all values.</summary>
     public IReadOnlyList<StreamedValue> Clear() => Take(_values.Count);
 
     private List<StreamedValue> Take(int count)
@@ -64,7 +63,6 @@ internal sealed class ValueChain
 }
 
 /// <summary>A value that the register may have.</summary>
-/// <param name="content">The value itself.</param>
 /// <param name="from">The value that its cas expects; null for a plain write.</param>
 /// <param name="writtenFrom">Position of the invocation of its write.</param>
 internal sealed class StreamedValue(Value content, Value? from, long writtenFrom)

@@ -37,10 +37,8 @@ internal sealed class Chains
     /// <summary>The first write of a chain; none for chain 0.</summary>
     public int Root(int chain) => _root[chain];
 
-    /// <summary>The operation of a chain that returned first.</summary>
     public int FirstReturned(int chain) => _firstReturned[chain];
 
-    /// <summary>The operation of a chain that was invoked last.</summary>
     public int LastInvoked(int chain) => _lastInvoked[chain];
 
     /// <summary>The cas that found a value, or none.</summary>
@@ -49,7 +47,6 @@ internal sealed class Chains
     /// <summary>The reads of a value in order of invocation, including failed cas that report it.</summary>
     public ReadOnlySpan<int> Reads(int value) => _reads.AsSpan(_readsStart[value], _readsStart[value + 1] - _readsStart[value]);
 
-    /// <summary>The first value of a chain.</summary>
     public int FirstValue(int chain) => chain == 0 ? RegisterHistory.InitialState : _columns.Writes[_root[chain]];
 
     /// <summary>Counting sort, which keeps the reads of each value in order of invocation.</summary>
