@@ -10,7 +10,8 @@ internal static class ModelExplainer
 {
     /// <param name="isExpired">If it returns true, no specific reason is given.</param>
     /// <param name="findReason">Returns a specific reason that holds for the core, or null.</param>
-    public static Violation Of(KeyCalls key, CounterExample example, Func<bool> isExpired, Func<ModelExplanationContext, Reason?> findReason)
+    public static Violation Of(
+        KeyCalls key, CounterExample example, Func<bool> isExpired, Func<ModelExplanationContext, Reason?> findReason)
     {
         return example.InTime(key.Calls, isExpired, Reasoned)
             ?? example.ToViolation(key, Reason.Unexplained(example.Culprit, Describe(example.Culprit)), []);

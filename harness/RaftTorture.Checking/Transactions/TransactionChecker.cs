@@ -47,16 +47,12 @@ public sealed class TransactionChecker(TransactionObjects objects, ConsistencyLe
                 + strange.Result.Shown());
         if (table.Key.Length * BytesPerOperation > limits.MaxBytes)
             return new Verdict(Name, Validity.Unknown, $"not decided, the memory limit of {limits.MaxBytes:N0} bytes was reached");
-        if (table.Repeated is { } initialWrite && objects == TransactionObjects.Registers && table.Written(initialWrite) == _initial)
-        {
-            var written = $"{TransactionWords.Value(table, initialWrite)} was written to {TransactionWords.Key(table, initialWrite)}";
-            return new Verdict(Name, Validity.Unknown,
-                $"{written}, which had that as its initial value, but this check needs unique values");
-        }
-
-        return table.Repeated is { } write
-            ? new Verdict(Name, Validity.Unknown, $"{TransactionWords.Value(table, write)} was written to {TransactionWords.Key(table, write)} twice, but this check needs unique values")
-            : Judge(table, limits, deadline);
+        if (table.Repeated is not { } write)
+            return Judge(table, limits, deadline);
+        var written = $"{TransactionWords.Value(table, write)} was written to {TransactionWords.Key(table, write)}";
+        var isInitial = objects == TransactionObjects.Registers && table.Written(write) == _initial;
+        var again = isInitial ? ", which had that as its initial value" : " twice";
+        return new Verdict(Name, Validity.Unknown, $"{written}{again}, but this check needs unique values");
     });
 
     private Verdict Judge(TransactionTable table, CheckLimits limits, Deadline deadline)

@@ -73,7 +73,8 @@ public readonly struct KvModel : IModel<KvState>
 
     static IOmissionRules IModel<KvState>.MemoryOf(IReadOnlyList<Call> known, KvState initial) => new KvOmissionRules(known);
 
-    static Reason? IModel<KvState>.FindReason(ModelExplanationContext evidence, KvState initial) => new KvReasons(evidence, initial.Content).Find();
+    static Reason? IModel<KvState>.FindReason(ModelExplanationContext evidence, KvState initial) =>
+        new KvReasons(evidence, initial.Content).Find();
 
     public static long SizeOf(KvState state) => 64 + (2L * state.Text.Length);
 

@@ -20,7 +20,7 @@ public sealed class AppendChecker : IChecker
     public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits) =>
         new GrowOnlyKeyChecks(Name, "append", Grow, MustReadBack, limits).Check(history);
 
-    private static IReadOnlyList<IReadOnlyList<Value>>? Grow(Value.Items from, Value.Items to, bool isContinued)
+    private static Value[][]? Grow(Value.Items from, Value.Items to, bool isContinued)
     {
         if (!isContinued)
             return null;

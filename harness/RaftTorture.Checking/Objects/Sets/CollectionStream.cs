@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using RaftTorture.Checking.Core;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;

@@ -1,10 +1,8 @@
-using System.Diagnostics;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Core;
 using RaftTorture.Checking.Explanations;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
-using RaftTorture.Checking.Verdicts;
 
 namespace RaftTorture.Checking.Objects.Sets;
 
@@ -92,8 +90,10 @@ internal sealed class GrowOnlyChecker
                 seen.Clear();
             foreach (var element in Elements(i).Span[_continued[i]..])
             {
-                if (!seen.Add(element))
-                    return GrowOnlyJudgement.Because(ViolationClass.DuplicateElement, $"process {_readsBySize[i].Call.Process} read {element.Shown()} twice, but it was added once", _additions.Of(element));
+                if (seen.Add(element))
+                    continue;
+                var sentence = $"process {_readsBySize[i].Call.Process} read {element.Shown()} twice, but it was added once";
+                return GrowOnlyJudgement.Because(ViolationClass.DuplicateElement, sentence, _additions.Of(element));
             }
         }
 
@@ -107,10 +107,9 @@ internal sealed class GrowOnlyChecker
             if (Grown(i) is not null)
                 continue;
             var (smaller, larger) = (_readsBySize[i - 1].Call, _readsBySize[i].Call);
-            return GrowOnlyJudgement.Because(ViolationClass.OrderDisagreement, $"the reads by process {smaller.Process} and process {larger.Process} disagree: neither can have grown from the other") with
-            {
-                Contradiction = [smaller, larger],
-            };
+            var reads = $"the reads by process {smaller.Process} and process {larger.Process}";
+            var sentence = $"{reads} disagree: neither can have grown from the other";
+            return GrowOnlyJudgement.Because(ViolationClass.OrderDisagreement, sentence) with { Contradiction = [smaller, larger] };
         }
 
         return null;
@@ -173,7 +172,9 @@ internal sealed class GrowOnlyChecker
         (false, true) => GrowOnlyJudgement.Because(
             ViolationClass.FutureRead,
             $"process {second.Process} read {first.Argument.Shown()} before process {first.Process} invoked its addition"),
-        (true, true) => GrowOnlyJudgement.Because(ViolationClass.Inversion, $"process {first.Process} read less than process {second.Process} had read before it"),
+        (true, true) => GrowOnlyJudgement.Because(
+            ViolationClass.Inversion,
+            $"process {first.Process} read less than process {second.Process} had read before it"),
         _ => GrowOnlyJudgement.Because(
             ViolationClass.OrderDisagreement,
             $"{first.Argument.Shown()} took effect before {second.Argument.Shown()}, although the addition of "

@@ -83,10 +83,15 @@ internal sealed record GrowingObject(string F, Growth Growth, Additions Addition
     {
         var start = $"process {read.Process} read {element.Shown()}";
         if (Additions.MayHold(element))
-            return GrowOnlyJudgement.Because(ViolationClass.FutureRead, $"{start} before process {Additions.Of(element).Process} invoked its addition", Additions.Of(element));
-        return Additions.FailedOf(element) is { } failed
-            ? GrowOnlyJudgement.Because(ViolationClass.AbortedRead, $"{start}, but {WrongFails.Name(failed)} {WrongFails.Ending(failed)}", failed)
-            : new(ImpossibleValue.Nothing(ViolationClass.PhantomElement, start, "added", element, Additions.Attempted));
+        {
+            var late = Additions.Of(element);
+            return GrowOnlyJudgement.Because(ViolationClass.FutureRead, $"{start} before process {late.Process} invoked its addition", late);
+        }
+
+        if (Additions.FailedOf(element) is not { } failed)
+            return new(ImpossibleValue.Nothing(ViolationClass.PhantomElement, start, "added", element, Additions.Attempted));
+        var sentence = $"{start}, but {WrongFails.Name(failed)} {WrongFails.Ending(failed)}";
+        return GrowOnlyJudgement.Because(ViolationClass.AbortedRead, sentence, failed);
     }
 }
 
