@@ -10,7 +10,7 @@ namespace RaftTorture.Checking.Formats;
 /// (<c>history.txt</c>), or after <c>INFO  jepsen.util - </c> as in Porcupine's etcd logs, or after <c>INFO [...] jepsen.util: </c>.
 /// Current versions log them as <c>jepsen.print</c>.
 /// </summary>
-internal sealed partial class JepsenLogFormat
+internal sealed class JepsenLogFormat
 {
     private readonly EdnHistoryBuilder _history = new(HistoryFormat.JepsenLog);
     private readonly RecentForms _recent = new();
@@ -59,7 +59,7 @@ internal sealed partial class JepsenLogFormat
         var text = Find(trimmed);
         if (text.IsEmpty)
         {
-            if (!_allowsText || OperationLike().IsMatch(Encoding.UTF8.GetString(line)))
+            if (!_allowsText || OperationLike.IsMatch(Encoding.UTF8.GetString(line)))
                 throw new HistoryFormatException(number, "this is not an operation such as 4 :invoke :read nil: correct or remove it");
             _skipped++;
             return false;
@@ -68,7 +68,7 @@ internal sealed partial class JepsenLogFormat
         var parser = new EdnParser(text, number, _recent);
         var operation = EdnOperation.ReadLogged(ref parser);
         var e = operation.Read.Event;
-        if (e is { Type: EventType.Invoke or EventType.Ok, Error: { } rest } && OperationLike().IsMatch(rest))
+        if (e is { Type: EventType.Invoke or EventType.Ok, Error: { } rest } && OperationLike.IsMatch(rest))
             throw new HistoryFormatException(number, "this line has more than one operation: put each on its own line");
         _history.Add(operation);
         var hasLogger = text.Length < trimmed.Length;
@@ -103,10 +103,10 @@ internal sealed partial class JepsenLogFormat
     /// Matches a type before a function, a process before a type, or an event in JSON or EDN. It does not match the maps within Jepsen's
     /// analysis, which repeats operations at the end of a log.
     /// </summary>
-    [GeneratedRegex("""
+    /// <remarks>It is not a generated regex, because the mutation tests compile this package without source generators.</remarks>
+    private static readonly Regex OperationLike = new("""
         (?<!:type\s) (?<!\S) :(invoke|ok|fail|info) \s+ :
         | (?<!\S) \d+ \s+ :?(invoke|ok|fail|info) \s
         | ^\{ (?=[^{]*[:"]process\b) [^{]*[:"]type\b .* \} \s*$
-        """, RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
-    private static partial Regex OperationLike();
+        """, RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture | RegexOptions.Compiled);
 }
