@@ -110,6 +110,5 @@ internal static class DeviceNodeCreator
     private static ulong DeviceNumber(int minor) => ((ulong)Major << 8) | ((ulong)minor & 0xff) | (((ulong)minor & ~0xffUL) << 12);
 
     [DllImport("libc", EntryPoint = "mknod", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int MakeNode(byte[] path, uint mode, ulong device);
 }

@@ -2,6 +2,8 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
 
+[assembly: DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+
 namespace RaftTorture.Linux.Disks;
 
 /// <summary>Linux system calls for disks that .NET does not offer.</summary>
@@ -206,67 +208,51 @@ internal static class SystemCalls
     private static byte[] Text(string text) => Encoding.UTF8.GetBytes(text + '\0');
 
     [DllImport("libc", EntryPoint = "open", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Open(byte[] path, int flags, int mode);
 
     [DllImport("libc", EntryPoint = "sync_file_range", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int SyncFileRange(SafeFileHandle file, long offset, long bytes, uint flags);
 
     [DllImport("libc", EntryPoint = "syncfs", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int SyncFilesystem(SafeFileHandle file);
 
     [DllImport("libc", EntryPoint = "syscall")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern nint CacheStatus(nint number, SafeFileHandle file, long[] range, [Out] long[] pages, nint flags);
 
     [DllImport("libc", EntryPoint = "fsetxattr", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int SetAttribute(SafeFileHandle file, byte[] name, byte[] value, nint bytes, int flags);
 
     [DllImport("libc", EntryPoint = "getxattr")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern nint GetAttribute(byte[] path, byte[] name, byte[] value, nint bytes);
 
     [DllImport("libc", EntryPoint = "realpath")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern nint RealPath(byte[] path, byte[] real);
 
     [DllImport("libc", EntryPoint = "readlink")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern nint ReadLink(byte[] path, ref byte target, nint bytes);
 
     [DllImport("libc", EntryPoint = "lseek64", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern long Seek(SafeFileHandle file, long offset, int whence);
 
     [DllImport("libc", EntryPoint = "flock", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int FileLock(SafeFileHandle file, int operation);
 
     [DllImport("libc", EntryPoint = "ioctl", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Ioctl(SafeFileHandle file, nuint request, byte[]? argument);
 
     [DllImport("libc", EntryPoint = "mount", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Mount(byte[] source, byte[] target, byte[] filesystem, nuint flags, byte[] options);
 
     [DllImport("libc", EntryPoint = "umount2", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Unmount(byte[] target, int flags);
 
     [DllImport("libc", EntryPoint = "fallocate64", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int FileAllocate(SafeFileHandle file, int mode, long offset, long bytes);
 
     [DllImport("libc", EntryPoint = "statx", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Statx(int directory, byte[] path, int flags, uint mask, byte[] status);
 
     /// <summary>A single <c>pwrite</c>, which may write less than it is given.</summary>
     [DllImport("libc", EntryPoint = "pwrite64", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     public static extern nint WriteAt(SafeFileHandle file, byte[] data, nint bytes, long offset);
 }

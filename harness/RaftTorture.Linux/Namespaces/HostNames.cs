@@ -102,10 +102,8 @@ internal sealed class HostNames : IDisposable
     }
 
     [DllImport("libc", EntryPoint = "unshare", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Unshare(int kinds);
 
     [DllImport("libc", EntryPoint = "mount", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Mount(byte[]? source, byte[] target, byte[]? filesystem, nuint flags, nint options);
 }

@@ -112,11 +112,9 @@ internal sealed class QueueSocket : IDisposable
     }
 
     [DllImport("libc", EntryPoint = "socket", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int OpenSocket(int family, int type, int protocol);
 
     [DllImport("libc", EntryPoint = "ppoll", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Poll(ref PollDescriptor descriptors, ulong count, ref TimeSpec time, nint signals);
 
     private struct PollDescriptor

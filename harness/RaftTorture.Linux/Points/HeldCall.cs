@@ -242,7 +242,6 @@ internal sealed class HeldCall
     }
 
     [DllImport("libc", EntryPoint = "write", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern nint Write(SafeFileHandle file, byte[] data, nint bytes);
 }
 
@@ -273,6 +272,5 @@ internal static class OtherProcess
     private static nint Checked(nint descriptor, string verb) => descriptor >= 0 ? descriptor : throw SystemCalls.Failure(verb);
 
     [DllImport("libc", EntryPoint = "syscall", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern nint SystemCall(nint number, nint first, nint second, nint third);
 }

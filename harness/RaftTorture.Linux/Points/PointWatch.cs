@@ -245,15 +245,12 @@ internal sealed class PointWatch(
     }
 
     [DllImport("libc", EntryPoint = "ioctl")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Control(SafeFileHandle listener, nuint request, nuint value);
 
     [DllImport("libc", EntryPoint = "setpriority")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int SetPriority(int which, int who, int value);
 
     [DllImport("libc", EntryPoint = "poll")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Poll(ref PollRequest request, nuint count, int timeoutMs);
 
     /// <summary>What happens to all fsyncs from now on.</summary>

@@ -65,14 +65,11 @@ internal sealed class Epoll : IDisposable
     public void Dispose() => _handle.Dispose();
 
     [DllImport("libc", EntryPoint = "epoll_create1", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Create(int flags);
 
     [DllImport("libc", EntryPoint = "epoll_ctl", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Control(SafeFileHandle epoll, int operation, int file, int[] wanted);
 
     [DllImport("libc", EntryPoint = "epoll_wait", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Wait(SafeFileHandle epoll, [Out] int[] ready, int maxEvents, int timeoutMs);
 }

@@ -11,6 +11,5 @@ internal static class BatchScheduling
     public static void Use() => _ = SetScheduler(thread: 0, Batch, priority: 0);
 
     [DllImport("libc", EntryPoint = "sched_setscheduler")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int SetScheduler(int thread, int policy, in int priority);
 }

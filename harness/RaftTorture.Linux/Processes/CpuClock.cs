@@ -16,7 +16,6 @@ internal static class CpuClock
         GetTime((~pid << 3) | SchedulerClock, out var time) == 0 ? (time.Seconds * 1e3) + (time.Nanoseconds / 1e6) : null;
 
     [DllImport("libc", EntryPoint = "clock_gettime")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int GetTime(int clock, out TimeSpec time);
 
     [StructLayout(LayoutKind.Sequential)]

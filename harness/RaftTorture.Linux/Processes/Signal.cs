@@ -92,11 +92,9 @@ internal static class Signals
     public static int GroupOf(int pid) => !OperatingSystem.IsWindows() && ProcessGroup(pid) == pid ? -pid : pid;
 
     [DllImport("libc", EntryPoint = "getpgid")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int ProcessGroup(int pid);
 
     [DllImport("libc", EntryPoint = "kill", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Kill(int pid, int signal);
 
     private static void KillOnWindows(Signal signal, int pid)

@@ -44,10 +44,8 @@ internal sealed class EmbeddedProgram(string resource)
     }
 
     [DllImport("libc", EntryPoint = "memfd_create", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int CreateInMemory(byte[] name, int flags);
 
     [DllImport("libc", EntryPoint = "fcntl", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int ControlFile(int descriptor, int command, nint argument);
 }
