@@ -32,10 +32,35 @@ internal abstract record KernelRequest
 internal abstract record KernelRequest<TReply> : KernelRequest
     where TReply : notnull
 {
-    internal sealed override async Task<object> DoAsync(KernelServices services, CancellationToken cancellation) => await PerformAsync(services, cancellation);
+    /// <summary>The start of the message if a file cannot be accessed; null to let that exception pass.</summary>
+    protected virtual string? FileFailure => null;
+
+    internal sealed override async Task<object> DoAsync(KernelServices services, CancellationToken cancellation)
+    {
+        try
+        {
+            return await PerformAsync(services, cancellation);
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException && FileFailure is not null)
+        {
+            throw new KernelException($"{FileFailure}: {refused.Message}", refused);
+        }
+    }
 
     /// <exception cref="KernelException">The request cannot be performed.</exception>
     protected abstract Task<TReply> PerformAsync(KernelServices services, CancellationToken cancellation);
+}
+
+/// <summary>A synchronous request that returns nothing.</summary>
+internal abstract record KernelCommand : KernelRequest<EmptyReply>
+{
+    protected abstract void Perform(KernelServices services);
+
+    protected sealed override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
+    {
+        Perform(services);
+        return Task.FromResult(EmptyReply.It);
+    }
 }
 
 /// <summary>The reply of requests that return nothing.</summary>

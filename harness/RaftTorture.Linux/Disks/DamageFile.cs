@@ -29,19 +29,9 @@ internal sealed record DamageFile(string Directory, DataDamage Damage, long Seed
     /// </summary>
     public ImmutableArray<string> Globs { get; init; } = [];
 
-    protected override Task<DamageReport> PerformAsync(KernelServices services, CancellationToken cancellation)
-    {
-        try
-        {
-            return Task.FromResult(DamageOne());
-        }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-        {
-            throw new KernelException($"cannot damage {Directory}: {refused.Message}", refused);
-        }
-    }
+    protected override string FileFailure => $"cannot damage {Directory}";
 
-    private DamageReport DamageOne()
+    protected override Task<DamageReport> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
         var random = new SeededRandom(Seed);
         var files = DurableFiles();
@@ -52,7 +42,7 @@ internal sealed record DamageFile(string Directory, DataDamage Damage, long Seed
         var used = Globs.IsEmpty ? before : UsedBytes(path);
         var offset = Damage == DataDamage.BitFlip ? FlipBit(path, used, ref random) : Truncate(path, used, ref random);
         var (after, hashAfter) = Read(path);
-        return new DamageReport(Path.GetRelativePath(Directory, path), offset, before, after, hashBefore, hashAfter);
+        return Task.FromResult(new DamageReport(Path.GetRelativePath(Directory, path), offset, before, after, hashBefore, hashAfter));
     }
 
     /// <summary>The files that can be damaged, which excludes empty ones. They are sorted, so that a seed repeats the choice.</summary>

@@ -122,13 +122,12 @@ internal sealed class DiskImages : IAsyncDisposable
 }
 
 /// <summary>Calls <see cref="DiskImage.DropUnflushed"/>. It does nothing unless the path is a file on a disk of the harness.</summary>
-internal sealed record DropUnflushedPages(string Path) : KernelRequest<EmptyReply>
+internal sealed record DropUnflushedPages(string Path) : KernelCommand
 {
-    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override void Perform(KernelServices services)
     {
         using var file = File.Exists(Path) ? SystemCalls.TryOpenData(Path) : null;
         if (file is not null)
             services.Get<DiskImages>().Find(Path)?.DropUnflushed(file);
-        return Task.FromResult(EmptyReply.It);
     }
 }

@@ -13,25 +13,28 @@ namespace RaftTorture.Linux.Disks;
 /// <param name="Path">The node's data directory.</param>
 /// <param name="Spared">The name of a file in it that is evidence for the harness and not the node's data. It is restored after the
 /// cut.</param>
-internal sealed record SurveyDisk(string Path, PowerTail Tail, string Spared) : KernelRequest<EmptyReply>
+internal sealed record SurveyDisk(string Path, PowerTail Tail, string Spared) : KernelCommand
 {
-    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override string FileFailure => $"cannot compare the files in {Path}";
+
+    protected override void Perform(KernelServices services)
     {
         var image = services.Get<DiskImages>().Find(Path) ?? throw new KernelException($"{Path} is not on a disk of this run");
-        image.BeforePowerCut = DiskSurvey.Guard(Path, () => new DiskSurvey(Path, image, Tail, Spared));
-        return Task.FromResult(EmptyReply.It);
+        image.BeforePowerCut = new DiskSurvey(Path, image, Tail, Spared);
     }
 }
 
 /// <summary>Compares a disk that is mounted again with what <see cref="SurveyDisk"/> recorded.</summary>
 internal sealed record FindLosses(string Path) : KernelRequest<DiskLosses>
 {
+    protected override string FileFailure => $"cannot compare the files in {Path}";
+
     protected override Task<DiskLosses> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
         if (services.Get<DiskImages>().Find(Path) is not { BeforePowerCut: { } survey } image)
             throw new KernelException($"the files in {Path} were not recorded before the power cut");
         image.BeforePowerCut = null;
-        return Task.FromResult(DiskSurvey.Guard(Path, survey.Finish));
+        return Task.FromResult(survey.Finish());
     }
 }
 
@@ -72,19 +75,6 @@ internal sealed partial class DiskSurvey
                 _debugLogs.Add(entry.Name);
             foreach (var kept in KeptRanges(pages, tail).Where(range => range.Count > 0))
                 SystemCalls.WriteBack(file, kept[0].Offset, kept[^1].Offset - kept[0].Offset + 1);
-        }
-    }
-
-    /// <exception cref="KernelException">The files cannot be read.</exception>
-    public static T Guard<T>(string directory, Func<T> read)
-    {
-        try
-        {
-            return read();
-        }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-        {
-            throw new KernelException($"cannot compare the files in {directory}: {refused.Message}", refused);
         }
     }
 

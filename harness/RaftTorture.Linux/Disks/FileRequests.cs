@@ -4,66 +4,36 @@ using RaftTorture.Linux.Cleanup;
 namespace RaftTorture.Linux.Disks;
 
 /// <summary>Creates a directory and its parents.</summary>
-internal sealed record MakeDirectory(string Path) : KernelRequest<EmptyReply>
+internal sealed record MakeDirectory(string Path) : KernelCommand
 {
     /// <summary>The permissions that it gets, even if it exists; null to leave them.</summary>
     public UnixFileMode? Mode { get; init; }
 
-    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
-    {
-        try
-        {
-            // .NET calls mkdir even if the directory exists. On a frozen file system that call blocks until the thaw.
-            if (!Directory.Exists(Path))
-                Directory.CreateDirectory(Path);
-            if (Mode is { } mode && !OperatingSystem.IsWindows())
-                File.SetUnixFileMode(Path, mode);
-            return Task.FromResult(EmptyReply.It);
-        }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-        {
-            throw new KernelException($"cannot make {Path}: {refused.Message}", refused);
-        }
-    }
-}
+    protected override string FileFailure => $"cannot make {Path}";
 
-/// <summary>Removes an empty directory.</summary>
-internal sealed record RemoveEmptyDirectory(string Path) : KernelRequest<EmptyReply>
-{
-    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override void Perform(KernelServices services)
     {
-        try
-        {
-            Directory.Delete(Path);
-            return Task.FromResult(EmptyReply.It);
-        }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-        {
-            throw new KernelException($"cannot remove {Path}: {refused.Message}", refused);
-        }
+        // .NET calls mkdir even if the directory exists. On a frozen file system that call blocks until the thaw.
+        if (!Directory.Exists(Path))
+            Directory.CreateDirectory(Path);
+        if (Mode is { } mode && !OperatingSystem.IsWindows())
+            File.SetUnixFileMode(Path, mode);
     }
 }
 
 /// <summary>Removes the content of a directory, if it exists. The directory keeps its owner and its permissions.</summary>
-internal sealed record ClearDirectory(string Path) : KernelRequest<EmptyReply>
+internal sealed record ClearDirectory(string Path) : KernelCommand
 {
-    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
-    {
-        try
-        {
-            foreach (var entry in Directory.Exists(Path) ? new DirectoryInfo(Path).GetFileSystemInfos() : [])
-            {
-                if (entry is DirectoryInfo { LinkTarget: null } directory)
-                    directory.Delete(recursive: true);
-                else
-                    entry.Delete();
-            }
+    protected override string FileFailure => $"cannot empty {Path}";
 
-            return Task.FromResult(EmptyReply.It);
-        }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+    protected override void Perform(KernelServices services)
+    {
+        foreach (var entry in Directory.Exists(Path) ? new DirectoryInfo(Path).GetFileSystemInfos() : [])
         {
-            throw new KernelException($"cannot empty {Path}: {refused.Message}", refused);
+            if (entry is DirectoryInfo { LinkTarget: null } directory)
+                directory.Delete(recursive: true);
+            else
+                entry.Delete();
         }
     }
 }
@@ -71,17 +41,12 @@ internal sealed record ClearDirectory(string Path) : KernelRequest<EmptyReply>
 /// <summary>Counts the files below a directory.</summary>
 internal sealed record CountFiles(string Path) : KernelRequest<FileCount>
 {
+    protected override string FileFailure => $"cannot count the files of {Path}";
+
     protected override Task<FileCount> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
-        try
-        {
-            var files = Directory.Exists(Path) ? DataFiles.Below(Path).ToArray() : [];
-            return Task.FromResult(new FileCount(files.Length, files.Sum(file => file.Length)));
-        }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-        {
-            throw new KernelException($"cannot count the files of {Path}: {refused.Message}", refused);
-        }
+        var files = Directory.Exists(Path) ? DataFiles.Below(Path).ToArray() : [];
+        return Task.FromResult(new FileCount(files.Length, files.Sum(file => file.Length)));
     }
 }
 
@@ -91,28 +56,21 @@ internal sealed record FileCount(int Files, long Bytes);
 /// <summary>Copies the regular files below a directory, with holes for their zeros. Symbolic links stay links.</summary>
 /// <param name="Source">The directory to copy.</param>
 /// <param name="Target">The destination. Created if missing.</param>
-internal sealed record CopyFiles(string Source, string Target) : KernelRequest<EmptyReply>
+internal sealed record CopyFiles(string Source, string Target) : KernelCommand
 {
-    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
-    {
-        try
-        {
-            foreach (var file in DataFiles.WithLinksBelow(Source))
-            {
-                var copy = Path.Combine(Target, Path.GetRelativePath(Source, file.FullName));
-                Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-                File.Delete(copy);
-                if (file.LinkTarget is { } target)
-                    File.CreateSymbolicLink(copy, target);
-                else if (DataFiles.IsRegular(file))
-                    SparseFiles.Copy(file, copy);
-            }
+    protected override string FileFailure => $"cannot copy {Source} to {Target}";
 
-            return Task.FromResult(EmptyReply.It);
-        }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+    protected override void Perform(KernelServices services)
+    {
+        foreach (var file in DataFiles.WithLinksBelow(Source))
         {
-            throw new KernelException($"cannot copy {Source} to {Target}: {refused.Message}", refused);
+            var copy = Path.Combine(Target, Path.GetRelativePath(Source, file.FullName));
+            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Delete(copy);
+            if (file.LinkTarget is { } target)
+                File.CreateSymbolicLink(copy, target);
+            else if (DataFiles.IsRegular(file))
+                SparseFiles.Copy(file, copy);
         }
     }
 }

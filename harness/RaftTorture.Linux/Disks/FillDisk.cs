@@ -5,26 +5,20 @@ namespace RaftTorture.Linux.Disks;
 
 /// <summary>Takes all free blocks of the file system on which a path lies.</summary>
 /// <param name="Path">Any path on the file system.</param>
-internal sealed record FillDisk(string Path) : KernelRequest<EmptyReply>
+internal sealed record FillDisk(string Path) : KernelCommand
 {
     private const long BlockBytes = 4096;
 
-    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override string FileFailure => $"cannot fill the disk of {Path}";
+
+    protected override void Perform(KernelServices services)
     {
         var mountedFilesystem = MountedFilesystem.ThatMayBeHarmed(Path);
         var filling = System.IO.Path.Combine(mountedFilesystem.OwnDirectory, "filling");
-        try
-        {
-            DiskProbeFile.Make(mountedFilesystem); // It could not be created on a full disk.
-            using var file = File.OpenHandle(filling, FileMode.OpenOrCreate, FileAccess.Write);
-            RegisterCleanup(services.Get<DiskCleanup>(), mountedFilesystem, filling);
-            Take(file, mountedFilesystem);
-            return Task.FromResult(EmptyReply.It);
-        }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-        {
-            throw new KernelException($"cannot fill {mountedFilesystem.Root}: {refused.Message}", refused);
-        }
+        DiskProbeFile.Make(mountedFilesystem); // It could not be created on a full disk.
+        using var file = File.OpenHandle(filling, FileMode.OpenOrCreate, FileAccess.Write);
+        RegisterCleanup(services.Get<DiskCleanup>(), mountedFilesystem, filling);
+        Take(file, mountedFilesystem);
     }
 
     private static void RegisterCleanup(DiskCleanup cleanup, MountedFilesystem mountedFilesystem, string filling)

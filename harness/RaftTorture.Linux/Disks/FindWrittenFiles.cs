@@ -13,10 +13,9 @@ internal sealed record FindWrittenFiles(int Pid, string DataPath, string Ignored
     /// <inheritdoc cref="MeasureUsage.IsTracer"/>
     public bool IsTracer { get; init; }
 
-    protected override Task<WrittenFiles> PerformAsync(KernelServices services, CancellationToken cancellation) =>
-        Task.FromResult(DiskSurvey.Guard(DataPath, Find));
+    protected override string FileFailure => $"cannot compare the files in {DataPath}";
 
-    private WrittenFiles Find()
+    protected override Task<WrittenFiles> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
         var since = DateTime.UtcNow - Within;
         var own = DataFiles.Below(DataPath).Select(file => Path.GetRelativePath(DataPath, file.FullName)).ToList();
@@ -29,7 +28,7 @@ internal sealed record FindWrittenFiles(int Pid, string DataPath, string Ignored
             where !own.Exists(name => path.EndsWith($"/{name}", StringComparison.Ordinal))
             where IsWritten($"/proc/{pid}/root{path}", since)
             select path;
-        return new(hasData, [.. elsewhere.Distinct()]);
+        return Task.FromResult(new WrittenFiles(hasData, [.. elsewhere.Distinct()]));
     }
 
     private static bool IsWritten(string path, DateTime since)

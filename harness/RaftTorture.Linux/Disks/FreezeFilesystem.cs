@@ -7,14 +7,14 @@ namespace RaftTorture.Linux.Disks;
 /// <summary>Blocks all writers of a file system. A blocked process cannot be killed.</summary>
 /// <remarks>The kernel flushes the file system first (FIFREEZE), so nothing is lost.</remarks>
 /// <param name="Path">Any path on the file system.</param>
-internal sealed record FreezeFilesystem(string Path) : KernelRequest<EmptyReply>
+internal sealed record FreezeFilesystem(string Path) : KernelCommand
 {
-    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override void Perform(KernelServices services)
     {
         var mountedFilesystem = MountedFilesystem.ThatMayBeHarmed(Path);
         var cleanup = services.Get<DiskCleanup>();
         if (cleanup.Contains(DiskCleanupKind.Freeze, mountedFilesystem.Device))
-            return Task.FromResult(EmptyReply.It);
+            return;
         var freeze = new FilesystemFreeze(mountedFilesystem);
         freeze.Freeze();
         cleanup.Add(DiskCleanupKind.Freeze, mountedFilesystem.Device, () =>
@@ -22,7 +22,6 @@ internal sealed record FreezeFilesystem(string Path) : KernelRequest<EmptyReply>
             freeze.Dispose();
             return Task.CompletedTask;
         });
-        return Task.FromResult(EmptyReply.It);
     }
 }
 

@@ -7,22 +7,21 @@ namespace RaftTorture.Linux.Disks;
 /// <param name="Device">The disk.</param>
 /// <param name="Target">The mount point. Created if missing.</param>
 /// <param name="Filesystem">The type of its file system.</param>
-internal sealed record MountDisk(string Device, string Target, string Filesystem = "ext4") : KernelRequest<EmptyReply>
+internal sealed record MountDisk(string Device, string Target, string Filesystem = "ext4") : KernelCommand
 {
     /// <summary>Whether the disk is mounted with the defaults of its file system, instead of <see cref="OptionsOf"/>.</summary>
     public bool HasDefaultOptions { get; init; }
 
-    protected override async Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override void Perform(KernelServices services)
     {
         var cleanup = services.Get<DiskCleanup>();
         if (cleanup.Contains(DiskCleanupKind.Mount, Target))
-            return EmptyReply.It;
+            return;
         Directory.CreateDirectory(Target);
         var error = SystemCalls.MountAt(Device, Target, Filesystem, HasDefaultOptions ? "" : OptionsOf(Filesystem));
         if (error != 0)
             throw SystemCalls.Failure($"mount {Device} at {Target}", error);
         cleanup.Add(DiskCleanupKind.Mount, Target, () => UnmountDisk.UnmountAsync(Target, CancellationToken.None));
-        return await Task.FromResult(EmptyReply.It);
     }
 
     /// <summary>
@@ -44,11 +43,11 @@ internal sealed record UnmountDisk(string Target) : KernelRequest<EmptyReply>
     /// </summary>
     public bool RemovesTarget { get; init; }
 
+    protected override string FileFailure => $"cannot remove {Target}";
+
     protected override async Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
-        var cleanup = services.Get<DiskCleanup>();
-        var wasMounted = cleanup.Contains(DiskCleanupKind.Mount, Target);
-        await cleanup.UndoAsync(DiskCleanupKind.Mount, Target);
+        var wasMounted = await services.Get<DiskCleanup>().UndoAsync(DiskCleanupKind.Mount, Target);
         if (RemovesTarget && wasMounted && !Directory.EnumerateFileSystemEntries(Target).Any())
             Directory.Delete(Target);
         return EmptyReply.It;

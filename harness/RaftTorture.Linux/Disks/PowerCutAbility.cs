@@ -19,8 +19,7 @@ internal sealed record PowerCutAbility : KernelRequest<Ability>
             var disk = await kernel.AskAsync(new MakeLoopDisk($"{place}.img", Bytes), cancellation);
             await kernel.AskAsync(new MountDisk(disk.Device, place), cancellation);
             await kernel.AskAsync(new ShutDownFilesystem(place), cancellation);
-            await kernel.AskAsync(new UnmountDisk(place), cancellation);
-            await kernel.AskAsync(new RemoveEmptyDirectory(place), cancellation);
+            await kernel.AskAsync(new UnmountDisk(place) { RemovesTarget = true }, cancellation);
             await kernel.AskAsync(new ReleaseLoopDisk(disk.Device), cancellation);
             return new Ability(true, "ext4 on a loop device, shut down by ioctl");
         }

@@ -8,13 +8,10 @@ namespace RaftTorture.Linux.Disks;
 /// </remarks>
 /// <param name="Path">Any path on the file system.</param>
 /// <param name="KeepsJournal">Whether the journal is flushed first, without the data that it refers to. Otherwise nothing is flushed.</param>
-internal sealed record ShutDownFilesystem(string Path, bool KeepsJournal = false) : KernelRequest<EmptyReply>
+internal sealed record ShutDownFilesystem(string Path, bool KeepsJournal = false) : KernelCommand
 {
-    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
-    {
+    protected override void Perform(KernelServices services) =>
         FilesystemShutdown.Run(Path, KeepsJournal ? FilesystemShutdown.FlushJournal : FilesystemShutdown.FlushNothing);
-        return Task.FromResult(EmptyReply.It);
-    }
 }
 
 /// <summary>Shuts a file system down under running writers, and loses nothing that they have written.</summary>

@@ -12,7 +12,7 @@ namespace RaftTorture.Linux.Disks;
 /// is not a file, because container engines and some nodes need an empty directory.
 /// </remarks>
 /// <param name="Path">Any path on the file system. Everything on it becomes durable.</param>
-internal sealed record MarkDisk(string Path) : KernelRequest<EmptyReply>
+internal sealed record MarkDisk(string Path) : KernelCommand
 {
     public const int Bytes = 512;
 
@@ -22,11 +22,8 @@ internal sealed record MarkDisk(string Path) : KernelRequest<EmptyReply>
     public static string? ReadHash(MountedFilesystem filesystem) =>
         SystemCalls.ReadAttribute(filesystem.Root, Attribute, Bytes) is { } bytes ? WitnessReading.HashOf(bytes) : null;
 
-    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
-    {
+    protected override void Perform(KernelServices services) =>
         SystemCalls.SetAttributeDurably(MountedFilesystem.ThatMayBeHarmed(Path).Root, Attribute, RandomNumberGenerator.GetBytes(Bytes));
-        return Task.FromResult(EmptyReply.It);
-    }
 }
 
 /// <summary>
@@ -38,21 +35,11 @@ internal sealed record PlaceWitness(string Path, int Bytes) : KernelRequest<Witn
 {
     internal const string Unflushed = "unflushed";
 
+    protected override string FileFailure => $"the marker file cannot be written to the disk of {Path}";
+
     protected override Task<WitnessReading> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
-        var mountedFilesystem = MountedFilesystem.Of(Path);
-        try
-        {
-            return Task.FromResult(Place(mountedFilesystem));
-        }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-        {
-            throw new KernelException($"the marker file cannot be written to {mountedFilesystem.Root}: {refused.Message}", refused);
-        }
-    }
-
-    private WitnessReading Place(MountedFilesystem filesystem)
-    {
+        var filesystem = MountedFilesystem.Of(Path);
         var directory = filesystem.OwnDirectory;
         var flushed = MarkDisk.ReadHash(filesystem)
             ?? throw new KernelException($"the fsynced marker file of {filesystem.Root} cannot be read");
@@ -63,7 +50,7 @@ internal sealed record PlaceWitness(string Path, int Bytes) : KernelRequest<Witn
         // It must not be truncated, because ext4 by default writes a truncated file back when it is closed.
         using var file = File.OpenHandle(System.IO.Path.Combine(directory, Unflushed), FileMode.CreateNew, FileAccess.Write);
         RandomAccess.Write(file, unflushed, 0);
-        return new WitnessReading(flushed, WitnessReading.HashOf(unflushed), Bytes);
+        return Task.FromResult(new WitnessReading(flushed, WitnessReading.HashOf(unflushed), Bytes));
     }
 }
 

@@ -18,13 +18,12 @@ internal sealed record Heartbeat : KernelRequest<EmptyReply>
 }
 
 /// <summary>Makes all later partitions and packet faults act on what this machine receives.</summary>
-internal sealed record UseHostRules(HostRules Rules) : KernelRequest<EmptyReply>
+internal sealed record UseHostRules(HostRules Rules) : KernelCommand
 {
-    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override void Perform(KernelServices services)
     {
         services.Get<FirewallService>().Host = Rules;
         services.Get<PacketQueueService>().Host = Rules;
-        return Task.FromResult(EmptyReply.It);
     }
 }
 

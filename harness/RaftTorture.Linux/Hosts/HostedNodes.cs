@@ -35,13 +35,10 @@ internal sealed record StartNode(ImmutableArray<string> Command, ImmutableSorted
 internal sealed record StartedNode(int Pid);
 
 /// <summary>Makes a started node count as running until its descendants have exited too, or were killed after the timeout.</summary>
-internal sealed record BeginShutdown(int Pid, TimeSpan Timeout) : KernelRequest<EmptyReply>
+internal sealed record BeginShutdown(int Pid, TimeSpan Timeout) : KernelCommand
 {
-    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
-    {
+    protected override void Perform(KernelServices services) =>
         services.Get<HostedNodes>().BeginShutdown(Pid, Timeout);
-        return Task.FromResult(EmptyReply.It);
-    }
 }
 
 /// <summary>Waits until a started node has written something, or has exited.</summary>

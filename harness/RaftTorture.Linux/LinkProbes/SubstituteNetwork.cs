@@ -103,11 +103,11 @@ internal sealed class SubstituteNetwork : IAsyncDisposable
 /// </remarks>
 /// <param name="Namespace">The path of its network namespace.</param>
 /// <param name="Neighbour">Any other address of its network. The ARP request for it reaches all neighbours, whether or not it is in use.</param>
-internal sealed record AnnounceAddress(string Namespace, string Neighbour) : KernelRequest<EmptyReply>
+internal sealed record AnnounceAddress(string Namespace, string Neighbour) : KernelCommand
 {
     private const int DiscardPort = 9;
 
-    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override void Perform(KernelServices services)
     {
         try
         {
@@ -118,7 +118,5 @@ internal sealed record AnnounceAddress(string Namespace, string Neighbour) : Ker
         {
             // The node has already exited, and its network is gone.
         }
-
-        return Task.FromResult(EmptyReply.It);
     }
 }

@@ -13,16 +13,11 @@ internal sealed record LookAtMemory(int Pid) : KernelRequest<MemoryReading>
 /// <summary>Reads the memory usage and limit of a control group by its directory, which also works after its process has died.</summary>
 internal sealed record LookAtMemoryGroup(string Group) : KernelRequest<MemoryReading>
 {
+    protected override string FileFailure => $"{Group} cannot be read";
+
     protected override Task<MemoryReading> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
-        try
-        {
-            return Task.FromResult(new MemoryGroup(Group, File.Exists(Path.Combine(Group, "memory.current"))).Look());
-        }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
-        {
-            throw new KernelException($"{Group} cannot be read: {gone.Message}", gone);
-        }
+        return Task.FromResult(new MemoryGroup(Group, File.Exists(Path.Combine(Group, "memory.current"))).Look());
     }
 }
 

@@ -5,23 +5,16 @@ namespace RaftTorture.Linux.Processes;
 
 /// <summary>Limits a process to a share of one processor, replacing a previous limit. See <see cref="DutyCycle"/>.</summary>
 /// <param name="Percent">1 to 99, of one processor.</param>
-internal sealed record LimitProcessor(int Pid, int Percent) : KernelRequest<EmptyReply>
+internal sealed record LimitProcessor(int Pid, int Percent) : KernelCommand
 {
-    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
-    {
+    protected override void Perform(KernelServices services) =>
         services.Get<DutyCycles>().Start(services.Get<RegisteredProcesses>().Demand(Pid), Percent);
-        return Task.FromResult(EmptyReply.It);
-    }
 }
 
 /// <summary>Removes the CPU limit of a process. Does nothing if the process is gone or has no limit.</summary>
-internal sealed record RemoveProcessorLimit(int Pid) : KernelRequest<EmptyReply>
+internal sealed record RemoveProcessorLimit(int Pid) : KernelCommand
 {
-    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
-    {
-        services.Get<DutyCycles>().Stop(Pid);
-        return Task.FromResult(EmptyReply.It);
-    }
+    protected override void Perform(KernelServices services) => services.Get<DutyCycles>().Stop(Pid);
 }
 
 /// <summary>The processes with a CPU limit in force. Disposal removes the limits.</summary>

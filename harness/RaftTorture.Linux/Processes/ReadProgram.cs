@@ -8,23 +8,18 @@ namespace RaftTorture.Linux.Processes;
 /// <param name="DataDirectory">As the process sees it. The files in it are not part of the program.</param>
 internal sealed record ReadProgram(int Pid, string DataDirectory) : KernelRequest<RunningProgram>
 {
+    protected override string FileFailure => $"the program of process {Pid} cannot be read";
+
     protected override Task<RunningProgram> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
-        try
-        {
-            // The process may have the root directory of a container.
-            var root = $"/proc/{Pid}/root";
-            var executable = LinkOf("exe");
-            // The executable that .NET generates is the same for every version. The program is the assembly next to it.
-            var assembly = CommandLine().FirstOrDefault(word => word.EndsWith(".dll", StringComparison.OrdinalIgnoreCase))
-                ?? (File.Exists($"{root}{executable}.dll") ? $"{executable}.dll" : null);
-            var program = assembly is null ? Executable(executable) : Assembly(root, Absolute(assembly));
-            return Task.FromResult(program with { Launch = HashLaunch(root) });
-        }
-        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
-        {
-            throw new KernelException($"the program of process {Pid} cannot be read: {unreadable.Message}", unreadable);
-        }
+        // The process may have the root directory of a container.
+        var root = $"/proc/{Pid}/root";
+        var executable = LinkOf("exe");
+        // The executable that .NET generates is the same for every version. The program is the assembly next to it.
+        var assembly = CommandLine().FirstOrDefault(word => word.EndsWith(".dll", StringComparison.OrdinalIgnoreCase))
+            ?? (File.Exists($"{root}{executable}.dll") ? $"{executable}.dll" : null);
+        var program = assembly is null ? Executable(executable) : Assembly(root, Absolute(assembly));
+        return Task.FromResult(program with { Launch = HashLaunch(root) });
     }
 
     private string[] CommandLine() => File.ReadAllText($"/proc/{Pid}/cmdline").Split('\0', StringSplitOptions.RemoveEmptyEntries);

@@ -8,13 +8,9 @@ namespace RaftTorture.Linux.Processes;
 /// Needed for processes that are not children of the harness, such as those of containers. Their id is free again before the harness learns
 /// that they have exited.
 /// </remarks>
-internal sealed record RegisterProcessIdentity(int Pid) : KernelRequest<EmptyReply>
+internal sealed record RegisterProcessIdentity(int Pid) : KernelCommand
 {
-    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
-    {
-        services.Get<RegisteredProcesses>().Register(Pid);
-        return Task.FromResult(EmptyReply.It);
-    }
+    protected override void Perform(KernelServices services) => services.Get<RegisteredProcesses>().Register(Pid);
 }
 
 /// <summary>The registered processes by their ids.</summary>

@@ -118,24 +118,23 @@ internal static class Signals
 /// The group matters because a node may be a script that starts a server. A kill reaches all descendants too. In a container only the first
 /// process gets the stop signal, as with <c>docker stop</c>.
 /// </remarks>
-internal sealed record SendSignal(int Pid, Signal Signal) : KernelRequest<EmptyReply>
+internal sealed record SendSignal(int Pid, Signal Signal) : KernelCommand
 {
     /// <summary>Whether the process is the tracer of lockstep. Only its descendants get the signal then.</summary>
     public bool IsTracer { get; init; }
 
-    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override void Perform(KernelServices services)
     {
         try
         {
             if (!services.Get<RegisteredProcesses>().IsStillThere(Pid))
-                return Task.FromResult(EmptyReply.It);
+                return;
 
             // Descendants are listed first, because they get another parent when theirs dies.
             int[] pids = IsTracer ? [.. ProcessTree.Descendants(Pid)]
                 : Signal == Signal.Kill ? [Pid, .. ProcessTree.Descendants(Pid)] : [Pid];
             foreach (var pid in pids)
                 StopLock.Send(Signal, Signal.IsGraceful && ProcessTree.IsContainerInit(pid) ? pid : Signals.GroupOf(pid));
-            return Task.FromResult(EmptyReply.It);
         }
         catch (Win32Exception refused)
         {

@@ -6,17 +6,12 @@ namespace RaftTorture.Linux.Sysctls;
 /// <param name="Name">Such as <c>net.ipv4.tcp_retries2</c>.</param>
 internal sealed record ReadSysctl(string Name) : KernelRequest<SysctlValue>
 {
+    protected override string FileFailure => $"{Name} cannot be read";
+
     protected override Task<SysctlValue> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
         var path = $"/proc/sys/{Name.Replace('.', '/')}";
-        try
-        {
-            return Task.FromResult(new SysctlValue(File.Exists(path) ? File.ReadAllText(path).Trim() : null));
-        }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-        {
-            throw new KernelException($"{Name} cannot be read: {refused.Message}", refused);
-        }
+        return Task.FromResult(new SysctlValue(File.Exists(path) ? File.ReadAllText(path).Trim() : null));
     }
 }
 

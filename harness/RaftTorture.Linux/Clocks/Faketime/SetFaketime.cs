@@ -22,17 +22,12 @@ internal sealed record SetFaketime(int Pid, string File, FakedTime Time) : Kerne
 /// <param name="Library">The path of the library, as seen by the process.</param>
 internal sealed record CheckLibraryLoaded(int Pid, string Library) : KernelRequest<LibraryLoaded>
 {
+    protected override string FileFailure => $"the loaded libraries of process {Pid} cannot be read";
+
     protected override Task<LibraryLoaded> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
-        try
-        {
-            var name = Path.GetFileName(Library);
-            return Task.FromResult(new LibraryLoaded(File.ReadLines($"/proc/{Pid}/maps").Any(line => Path.GetFileName(line).StartsWith(name, StringComparison.Ordinal))));
-        }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-        {
-            throw new KernelException($"the loaded libraries of process {Pid} cannot be read: {refused.Message}", refused);
-        }
+        var name = Path.GetFileName(Library);
+        return Task.FromResult(new LibraryLoaded(File.ReadLines($"/proc/{Pid}/maps").Any(line => Path.GetFileName(line).StartsWith(name, StringComparison.Ordinal))));
     }
 }
 
