@@ -1,3 +1,5 @@
+using RaftTorture.Linux.Cleanup;
+
 namespace RaftTorture.Linux.Disks;
 
 /// <summary>The cleanup that disks still need: attached devices, mounts, and faults in force.</summary>
@@ -16,11 +18,7 @@ internal sealed class DiskCleanup : IAsyncDisposable
             _entries.Add((kind, of, undoAsync));
     }
 
-    public bool Contains(DiskCleanupKind kind, string of)
-    {
-        lock (_gate)
-            return _entries.Exists(each => each.Kind == kind && each.Of == of);
-    }
+    public bool Contains(DiskCleanupKind kind, string of) => Find(kind, of) is not null;
 
     /// <summary>Undoes a change. If that fails, the change remains registered.</summary>
     /// <returns>False if there was nothing to undo.</returns>
@@ -70,4 +68,14 @@ internal enum DiskCleanupKind
     Filling,
     Freeze,
     PeriodicFreeze,
+}
+
+/// <summary>Undoes a fault of the file system on which a path lies. Does nothing if it is not in force.</summary>
+internal abstract record EndDiskFault(string Path, DiskCleanupKind Kind) : KernelRequest<EmptyReply>
+{
+    protected override async Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
+    {
+        await services.Get<DiskCleanup>().UndoAsync(Kind, MountedFilesystem.ThatMayBeHarmed(Path).Device);
+        return EmptyReply.It;
+    }
 }

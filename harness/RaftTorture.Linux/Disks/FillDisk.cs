@@ -52,11 +52,4 @@ internal sealed record FillDisk(string Path) : KernelCommand
 }
 
 /// <summary>Frees what <see cref="FillDisk"/> took.</summary>
-internal sealed record RestoreFreeSpace(string Path) : KernelRequest<EmptyReply>
-{
-    protected override async Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
-    {
-        await services.Get<DiskCleanup>().UndoAsync(DiskCleanupKind.Filling, MountedFilesystem.ThatMayBeHarmed(Path).Device);
-        return EmptyReply.It;
-    }
-}
+internal sealed record RestoreFreeSpace(string Path) : EndDiskFault(Path, DiskCleanupKind.Filling);

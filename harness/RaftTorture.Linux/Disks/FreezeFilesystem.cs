@@ -26,14 +26,7 @@ internal sealed record FreezeFilesystem(string Path) : KernelCommand
 }
 
 /// <summary>Unblocks the writers of a frozen file system.</summary>
-internal sealed record ThawFilesystem(string Path) : KernelRequest<EmptyReply>
-{
-    protected override async Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
-    {
-        await services.Get<DiskCleanup>().UndoAsync(DiskCleanupKind.Freeze, MountedFilesystem.ThatMayBeHarmed(Path).Device);
-        return EmptyReply.It;
-    }
-}
+internal sealed record ThawFilesystem(string Path) : EndDiskFault(Path, DiskCleanupKind.Freeze);
 
 /// <summary>An open handle for freezing and thawing a file system. It stays valid when the path disappears. Disposal thaws.</summary>
 internal sealed class FilesystemFreeze(MountedFilesystem mountedFilesystem) : IDisposable

@@ -20,14 +20,7 @@ internal sealed record SlowDisk(string Path, int DelayMs) : KernelRequest<EmptyR
 }
 
 /// <summary>Ends the delay of writes.</summary>
-internal sealed record RestoreDiskSpeed(string Path) : KernelRequest<EmptyReply>
-{
-    protected override async Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
-    {
-        await services.Get<DiskCleanup>().UndoAsync(DiskCleanupKind.PeriodicFreeze, MountedFilesystem.ThatMayBeHarmed(Path).Device);
-        return EmptyReply.It;
-    }
-}
+internal sealed record RestoreDiskSpeed(string Path) : EndDiskFault(Path, DiskCleanupKind.PeriodicFreeze);
 
 /// <summary>Freezes and thaws a file system periodically until disposed.</summary>
 internal sealed class PeriodicFreeze : IAsyncDisposable
