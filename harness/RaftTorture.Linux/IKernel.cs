@@ -20,6 +20,24 @@ internal interface IKernel : IAsyncDisposable
     IKernel For(string node) => this;
 }
 
+internal static class KernelExtensions
+{
+    /// <returns>The default value if the request cannot be performed.</returns>
+    public static async Task<TReply?> TryAskAsync<TReply>(
+        this IKernel kernel, KernelRequest<TReply> request, CancellationToken cancellation)
+        where TReply : notnull
+    {
+        try
+        {
+            return await kernel.AskAsync(request, cancellation);
+        }
+        catch (KernelException)
+        {
+            return default;
+        }
+    }
+}
+
 /// <summary>A request to the kernel of a machine. Requests and replies are plain JSON values, so that they can be sent to another machine.</summary>
 internal abstract record KernelRequest
 {

@@ -175,32 +175,16 @@ internal sealed class WorldNode : IWorldNode, IDisposable
         Process is { } process ? (await _kernel.AskAsync(new LookAtProcess(process.ServerPid), cancellation)).IsStopped : null;
 
     /// <summary>Whether the node runs and waits for its standard input; false if its machine does not answer.</summary>
-    public async Task<bool> WaitsForInputAsync(CancellationToken cancellation)
-    {
-        try
-        {
-            return Process is { IsAlive: true } process && (await _kernel.AskAsync(new LookAtInput(process.Pid), cancellation)).IsWaiting;
-        }
-        catch (KernelException)
-        {
-            return false;
-        }
-    }
+    public async Task<bool> WaitsForInputAsync(CancellationToken cancellation) =>
+        Process is { IsAlive: true } process && await _kernel.TryAskAsync(new LookAtInput(process.Pid), cancellation);
 
     /// <summary>Measures the node's current resource usage; null if it is down, or if its machine does not answer.</summary>
     public async Task<ResourceSample?> SampleAsync(long nowNs, bool isTraced, CancellationToken cancellation)
     {
-        try
-        {
-            return Process is { IsAlive: true } process
-                ? (await _kernel.AskAsync(new MeasureUsage(process.Pid, process.DataPath) { IsTracer = isTraced }, cancellation))
-                    .ToSample(nowNs, Id)
-                : null;
-        }
-        catch (KernelException)
-        {
+        if (Process is not { IsAlive: true } process)
             return null;
-        }
+        var usage = await _kernel.TryAskAsync(new MeasureUsage(process.Pid, process.DataPath) { IsTracer = isTraced }, cancellation);
+        return usage?.ToSample(nowNs, Id);
     }
 
     /// <summary>Finds the files that the node has written lately; null if it is down, or if they cannot be read.</summary>
@@ -208,15 +192,8 @@ internal sealed class WorldNode : IWorldNode, IDisposable
     {
         if (Process is not { IsAlive: true } process)
             return null;
-        try
-        {
-            var request = new FindWrittenFiles(process.Pid, process.DataPath, RunDirectory.TraceName, within) { IsTracer = isTraced };
-            return await _kernel.AskAsync(request, cancellation);
-        }
-        catch (KernelException)
-        {
-            return null;
-        }
+        var request = new FindWrittenFiles(process.Pid, process.DataPath, RunDirectory.TraceName, within) { IsTracer = isTraced };
+        return await _kernel.TryAskAsync(request, cancellation);
     }
 
     /// <summary>

@@ -172,7 +172,7 @@ public sealed class DockerWorldTests
         await Eventually.IsTrue(() => Told().Any(at => at < DateTimeOffset.UtcNow + Hour), "the true time");
         await _world.Kernel.AskAsync(new SetFaketime(process.Pid, _world.FaketimeOf("n1")!.File, new FakedTime(2 * Hour.TotalMilliseconds)), None);
         await Eventually.IsTrue(() => Told().Any(at => at > DateTimeOffset.UtcNow + Hour), "a wrong time");
-        Assert.That((await _world.Kernel.AskAsync(new CheckLibraryLoaded(process.Pid, _world.FaketimeOf("n1")!.Library), None)).IsLoaded, Is.True);
+        Assert.That(await _world.Kernel.AskAsync(new CheckLibraryLoaded(process.Pid, _world.FaketimeOf("n1")!.Library), None), Is.True);
     }
 
     /// <summary>The times that nodes have logged.</summary>

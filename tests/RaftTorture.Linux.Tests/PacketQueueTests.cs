@@ -115,7 +115,7 @@ public sealed class PacketQueueTests
         await using var network = await BridgeNetwork.MakeAsync(2);
         await network.Kernel.DemandAsync("iptables-restore", ["--noflush"], QueueRules.Add(6, [PairOf(network, There)]), default);
         await ShapeAsync(network, Open with { LossPercent = 100 });
-        Assert.That(await network.Kernel.AskAsync(new SweepPacketRules(), default), Is.EqualTo(new SweptRules(1)));
+        Assert.That(await network.Kernel.AskAsync(new SweepPacketRules(), default), Is.EqualTo(1));
         Assert.That((await network.ProbeAsync([There], new ProbeTrain(5, 0, 64, 100))).Total.Received, Is.Zero);
         await ShapeAsync(network, null);
         Assert.That(await network.Kernel.DemandAsync("iptables", ["-t", "raw", "-S"], null, default), Does.Not.Contain("RAFTTORTURE"));
@@ -159,7 +159,7 @@ public sealed class PacketQueueTests
     {
         Require.Programs("iptables", "iptables-restore");
         ImmutableArray<ShapedPair> pairs = shape is null ? [] : [new ShapedPair(PairOf(network, There), shape)];
-        return (await network.Kernel.AskAsync(new ShapePackets(pairs, Seed: 1), default)).TookMs;
+        return await network.Kernel.AskAsync(new ShapePackets(pairs, Seed: 1), default);
     }
 
     private static AddressPair PairOf(BridgeNetwork network, Link link) => new(network.AddressOf(link.From), network.AddressOf(link.To));

@@ -121,7 +121,7 @@ public sealed class PointTests : IAsyncDisposable
         using var process = Process.Start("sh", ["-c", Perl($"syscall(157, 38, 1, 0, 0, 0); {install}; mkdir('{In("new")}') or die")]);
         await _kernel.AskAsync(new WatchPoints(process.Id, Data, []), default);
         await Assert.ThatAsync(
-            () => _kernel.AskAsync(new AwaitPoint(order.Id, 10_000), default),
+            () => _kernel.AskAsync(new AwaitPoint(order, 10_000), default),
             Throws.TypeOf<KernelException>().With.Message.Contains("5.19"));
         await process.WaitForExitAsync();
         Assert.That(process.ExitCode, Is.Zero);
@@ -188,7 +188,7 @@ public sealed class PointTests : IAsyncDisposable
     {
         var order = await ArmAsync("kill before flush snapshot");
         await RunAsync();
-        var reached = await _kernel.AskAsync(new AwaitPoint(order.Id, 1), default);
+        var reached = await _kernel.AskAsync(new AwaitPoint(order, 1), default);
         Assert.That(reached, Is.EqualTo(new PointReached(null, "no node reached flush snapshot in 0 s", IsSeen: false)));
     }
 
@@ -196,14 +196,14 @@ public sealed class PointTests : IAsyncDisposable
     {
         var order = await ArmAsync(text);
         using var process = await StartAsync(program, text.Contains(" write "));
-        var reached = await _kernel.AskAsync(new AwaitPoint(order.Id, 10_000), default);
+        var reached = await _kernel.AskAsync(new AwaitPoint(order, 10_000), default);
         if (text.StartsWith("kill"))
             process.Kill();
         await process.WaitForExitAsync();
         return (reached, await process.StandardError.ReadToEndAsync() + await process.StandardOutput.ReadToEndAsync());
     }
 
-    private Task<ArmedPointId> ArmAsync(string text)
+    private Task<int> ArmAsync(string text)
     {
         Assert.That(PointFault.Parse(text.Split(' '), out var strike, out _), Is.Null);
         return _kernel.AskAsync(new ArmPoint([Data], strike!, []), default);
@@ -230,7 +230,7 @@ public sealed class PointTests : IAsyncDisposable
     }
 
     private async Task<string> PointsAsync() =>
-        string.Join(", ", (await _kernel.AskAsync(new CountPoints(Data), default)).Points.Select(each => $"{each.Point} {each.Count}"));
+        string.Join(", ", (await _kernel.AskAsync(new CountPoints(Data), default)).Select(each => $"{each.Point} {each.Count}"));
 
     /// <summary>A shell command that runs Perl, which can make any system call by its number.</summary>
     private static string Perl(string program)

@@ -15,7 +15,7 @@ internal sealed class IdleLevers(IKernel kernel) : IKernel
         where TReply : notnull => (object)request switch
         {
             ApplyCuts cuts when AreIdle => (TReply)(object)new FirewallState(cuts.Cuts.Elements, 0, 0),
-            ShapePackets when AreIdle => (TReply)(object)new PacketsShaped(1),
+            ShapePackets when AreIdle => (TReply)(object)1.0,
             _ => await kernel.AskAsync(request, cancellation),
         };
 

@@ -56,7 +56,7 @@ internal abstract record NodeReach
     {
         if (this is not Published { Host: var host })
             return new PublishedPorts?[nodes];
-        var free = (await kernel.AskAsync(new FindFreePorts(nodes * ports.Length, Random.Shared.Next(ushort.MaxValue)), cancellation)).Ports;
+        var free = await kernel.AskAsync(new FindFreePorts(nodes * ports.Length, Random.Shared.Next(ushort.MaxValue)), cancellation);
         return [.. free.Chunk(ports.Length).Select(chunk => new PublishedPorts(host, ports.Zip(chunk).ToImmutableSortedDictionary(pair => pair.First, pair => pair.Second)))];
     }
 }

@@ -95,7 +95,7 @@ internal sealed class ContainerProcess : IWorldProcess
     };
 
     public async Task FindServerAsync(IKernel kernel, int port, CancellationToken cancellation) =>
-        ServerPid = (await kernel.AskAsync(new FindServer(Pid, port), cancellation)).Pid;
+        ServerPid = await kernel.AskAsync(new FindServer(Pid, port), cancellation);
 
     private async Task<int> EndAsync(CancellationToken forgotten)
     {

@@ -12,16 +12,17 @@ namespace RaftTorture.Linux.Disks;
 /// touched.
 /// </remarks>
 /// <param name="Mark">The text by which the names of the images are recognized.</param>
-internal sealed record ClearAbandonedDisks(string Mark = ClearAbandonedDisks.ImageMark) : KernelRequest<ClearedDisks>
+/// <returns>How many there were.</returns>
+internal sealed record ClearAbandonedDisks(string Mark = ClearAbandonedDisks.ImageMark) : KernelRequest<int>
 {
     public const string ImageMark = "raft-torture-disk";
 
     private static readonly string[] Filesystems = ["ext4", "xfs"];
 
-    protected override Task<ClearedDisks> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override Task<int> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
         var names = Directory.GetDirectories("/sys/block", "loop*").Select(block => Path.GetFileName(block)).Order(StringComparer.Ordinal);
-        return Task.FromResult(new ClearedDisks(names.Where(HasMark).Count(TryClear)));
+        return Task.FromResult(names.Where(HasMark).Count(TryClear));
     }
 
     /// <param name="name">Such as <c>loop3</c>.</param>
@@ -81,9 +82,6 @@ internal sealed record ClearAbandonedDisks(string Mark = ClearAbandonedDisks.Ima
         }
     }
 }
-
-/// <summary>How many abandoned disks were found.</summary>
-internal sealed record ClearedDisks(int Count);
 
 /// <summary>
 /// Identifies the <c>/dev</c> of a harness by the device that it lies on. Locks of loop devices are visible only within the same <c>/dev</c>, and containers

@@ -85,17 +85,16 @@ internal sealed record PackFiles(string Directory, string Archive) : KernelReque
 }
 
 /// <summary>Reads a piece of a file that is small enough not to delay the heartbeat.</summary>
-internal sealed record ReadPiece(string Path, long Offset) : KernelRequest<FilePiece>
+/// <returns>Empty at the end of the file.</returns>
+internal sealed record ReadPiece(string Path, long Offset) : KernelRequest<byte[]>
 {
     private const int MaxBytes = 256 * 1024;
 
-    protected override async Task<FilePiece> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override async Task<byte[]> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
         using var file = File.OpenHandle(Path);
         var bytes = new byte[MaxBytes];
-        return new FilePiece(Convert.ToBase64String(bytes, 0, await RandomAccess.ReadAsync(file, bytes, Offset, cancellation)));
+        var count = await RandomAccess.ReadAsync(file, bytes, Offset, cancellation);
+        return bytes[..count];
     }
 }
-
-/// <param name="Base64">Empty at the end of the file.</param>
-internal sealed record FilePiece(string Base64);

@@ -14,13 +14,14 @@ namespace RaftTorture.Linux.Hosts;
 /// <param name="Command">The program and its arguments. There is no shell.</param>
 /// <param name="Variables">Additional environment variables.</param>
 /// <param name="Directory">Its working directory.</param>
+/// <returns>Its process id.</returns>
 internal sealed record StartNode(ImmutableArray<string> Command, ImmutableSortedDictionary<string, string> Variables, string Directory)
-    : KernelRequest<StartedNode>
+    : KernelRequest<int>
 {
     /// <summary>Whether its standard input ends at once.</summary>
     public bool HasEmptyInput { get; init; }
 
-    protected override Task<StartedNode> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override Task<int> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
         var start = KernelPrograms.StartInfoOf("setsid", ["--", .. Command]);
         start.WorkingDirectory = Directory;
@@ -28,11 +29,9 @@ internal sealed record StartNode(ImmutableArray<string> Command, ImmutableSorted
             start.Environment[name] = value;
         var pid = services.Get<HostedNodes>().Start(start, HasEmptyInput);
         services.Get<RegisteredProcesses>().Register(pid);
-        return Task.FromResult(new StartedNode(pid));
+        return Task.FromResult(pid);
     }
 }
-
-internal sealed record StartedNode(int Pid);
 
 /// <summary>Makes a started node count as running until its descendants have exited too, or were killed after the timeout.</summary>
 internal sealed record BeginShutdown(int Pid, TimeSpan Timeout) : KernelCommand

@@ -8,13 +8,12 @@ namespace RaftTorture.Linux.LinkProbes;
 /// <summary>Starts the <see cref="ProbeEcho"/> of this machine.</summary>
 /// <param name="Address">The address of its node.</param>
 /// <param name="Peers">The addresses of the other nodes. Nobody else gets an answer.</param>
-internal sealed record StartEcho(string Address, ImmutableArray<string> Peers) : KernelRequest<StartedEcho>
+/// <returns>Its UDP port.</returns>
+internal sealed record StartEcho(string Address, ImmutableArray<string> Peers) : KernelRequest<int>
 {
-    protected override Task<StartedEcho> PerformAsync(KernelServices services, CancellationToken cancellation) => Task.FromResult(
-        new StartedEcho(services.Get<ProbeEcho>().Start(IPAddress.Parse(Address), [.. Peers.Select(peer => IPAddress.Parse(peer))])));
+    protected override Task<int> PerformAsync(KernelServices services, CancellationToken cancellation) => Task.FromResult(
+        services.Get<ProbeEcho>().Start(IPAddress.Parse(Address), [.. Peers.Select(peer => IPAddress.Parse(peer))]));
 }
-
-internal sealed record StartedEcho(int Port);
 
 /// <summary>
 /// Echoes the probes of other machines unchanged. The return path is exempt from faults, so the sender measures only the outbound path.

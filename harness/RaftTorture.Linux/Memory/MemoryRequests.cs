@@ -44,13 +44,11 @@ internal sealed record JoinMemoryGroup(int Pid, string Name) : KernelRequest<Mem
 
 /// <summary>Removes memory control groups of dead runs.</summary>
 /// <returns>How many there were.</returns>
-internal sealed record RemoveEmptyMemoryGroups : KernelRequest<Removed>
+internal sealed record RemoveEmptyMemoryGroups : KernelRequest<int>
 {
-    protected override Task<Removed> PerformAsync(KernelServices services, CancellationToken cancellation) => Task.FromResult(new Removed(MemoryGroups.RemoveEmpty()));
+    protected override Task<int> PerformAsync(KernelServices services, CancellationToken cancellation) =>
+        Task.FromResult(MemoryGroups.RemoveEmpty());
 }
-
-/// <summary>How many things were removed.</summary>
-internal sealed record Removed(int Count);
 
 /// <summary>Finds the control group of a process, and converts errors to <see cref="KernelException"/>.</summary>
 internal static class ProcessMemoryGroup

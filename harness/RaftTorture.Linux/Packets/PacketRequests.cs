@@ -6,14 +6,12 @@ namespace RaftTorture.Linux.Packets;
 
 /// <summary>Shapes the traffic of these directions and no others. An empty list ends the shaping.</summary>
 /// <param name="Seed">Determines what happens to each packet.</param>
-internal sealed record ShapePackets(ImmutableArray<ShapedPair> Pairs, long Seed) : KernelRequest<PacketsShaped>
+/// <returns>How long the change took, milliseconds.</returns>
+internal sealed record ShapePackets(ImmutableArray<ShapedPair> Pairs, long Seed) : KernelRequest<double>
 {
-    protected override async Task<PacketsShaped> PerformAsync(KernelServices services, CancellationToken cancellation) =>
-        new(await services.Get<PacketQueueService>().ShapeAsync(Pairs, Seed, cancellation));
+    protected override Task<double> PerformAsync(KernelServices services, CancellationToken cancellation) =>
+        services.Get<PacketQueueService>().ShapeAsync(Pairs, Seed, cancellation);
 }
-
-/// <param name="TookMs">How long the change took, milliseconds.</param>
-internal sealed record PacketsShaped(double TookMs);
 
 /// <summary>Reads what happened to packets since the last change.</summary>
 internal sealed record CountPackets : KernelRequest<PacketCounts>
@@ -23,14 +21,12 @@ internal sealed record CountPackets : KernelRequest<PacketCounts>
 }
 
 /// <summary>Removes the queue rules of killed harnesses. Those of running ones stay.</summary>
-internal sealed record SweepPacketRules : KernelRequest<SweptRules>
+/// <returns>How many rule chains were removed.</returns>
+internal sealed record SweepPacketRules : KernelRequest<int>
 {
-    protected override async Task<SweptRules> PerformAsync(KernelServices services, CancellationToken cancellation) =>
-        new(await services.Get<PacketQueueService>().SweepAsync(cancellation));
+    protected override Task<int> PerformAsync(KernelServices services, CancellationToken cancellation) =>
+        services.Get<PacketQueueService>().SweepAsync(cancellation);
 }
-
-/// <param name="Chains">How many rule chains were removed.</param>
-internal sealed record SweptRules(int Chains);
 
 /// <summary>Tests whether packets can be shaped, with two unused addresses.</summary>
 internal sealed record TryPackets : KernelRequest<Ability>

@@ -30,14 +30,12 @@ internal sealed record WatchPoints(int Pid, string Directory, ImmutableArray<int
 /// it.</param>
 /// <param name="Others">The data directories of all processes that are stopped as well, at the same moment.</param>
 /// <param name="Seed">Selects one of the points that the processes have passed, if the fault names none.</param>
-internal sealed record ArmPoint(ImmutableArray<string> Directories, PointFault Strike, ImmutableArray<string> Others, long Seed = 0) : KernelRequest<ArmedPointId>
+/// <returns>The id for <see cref="AwaitPoint"/>.</returns>
+internal sealed record ArmPoint(ImmutableArray<string> Directories, PointFault Strike, ImmutableArray<string> Others, long Seed = 0) : KernelRequest<int>
 {
-    protected override Task<ArmedPointId> PerformAsync(KernelServices services, CancellationToken cancellation) =>
-        Task.FromResult(new ArmedPointId(services.Get<PointWatches>().Arm(this)));
+    protected override Task<int> PerformAsync(KernelServices services, CancellationToken cancellation) =>
+        Task.FromResult(services.Get<PointWatches>().Arm(this));
 }
-
-/// <summary>The id of a fault that waits for its point.</summary>
-internal sealed record ArmedPointId(int Id);
 
 /// <summary>Waits until an armed fault has been injected, and disarms it if that takes too long.</summary>
 internal sealed record AwaitPoint(int Id, int PatienceMs) : KernelRequest<PointReached>
@@ -52,12 +50,9 @@ internal sealed record AwaitPoint(int Id, int PatienceMs) : KernelRequest<PointR
 /// <param name="IsSeen">Whether <c>/proc</c> showed the thread in that call.</param>
 internal sealed record PointReached(string? Directory, string Words, bool IsSeen);
 
-/// <summary>Counts the points that the processes of a data directory have passed.</summary>
-internal sealed record CountPoints(string Directory) : KernelRequest<PointCounts>
+/// <summary>Counts the points that the processes of a data directory have passed, in the order of their first passing.</summary>
+internal sealed record CountPoints(string Directory) : KernelRequest<ImmutableArray<PointCount>>
 {
-    protected override Task<PointCounts> PerformAsync(KernelServices services, CancellationToken cancellation) =>
+    protected override Task<ImmutableArray<PointCount>> PerformAsync(KernelServices services, CancellationToken cancellation) =>
         Task.FromResult(services.Get<PointWatches>().Count(Directory));
 }
-
-/// <summary>Points in the order in which they were first passed.</summary>
-internal sealed record PointCounts(ImmutableArray<PointCount> Points);

@@ -80,10 +80,10 @@ internal sealed class PointWatches : IAsyncDisposable
         }
     }
 
-    public PointCounts Count(string directory)
+    public ImmutableArray<PointCount> Count(string directory)
     {
         lock (_gate)
-            return new PointCounts([.. _passed.GetValueOrDefault(directory, [])]);
+            return [.. _passed.GetValueOrDefault(directory, [])];
     }
 
     public ValueTask DisposeAsync()

@@ -9,17 +9,17 @@ namespace RaftTorture.Linux.Ports;
 /// <param name="Count">The number of ports.</param>
 /// <param name="Place">Where in the range the search starts. Concurrent searches should use different values.</param>
 /// <remarks>The range is below the ephemeral ports of Linux (from 32768), so the ports stay free while a node is down.</remarks>
-internal sealed record FindFreePorts(int Count, int Place) : KernelRequest<FreePorts>
+internal sealed record FindFreePorts(int Count, int Place) : KernelRequest<ImmutableArray<int>>
 {
     private const int First = 20_000;
     private const int RangeLength = 12_000;
 
-    protected override Task<FreePorts> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override Task<ImmutableArray<int>> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
         ImmutableArray<int> free =
             [.. Enumerable.Range(0, RangeLength).Select(step => First + (Place + step) % RangeLength).Where(IsFree).Take(Count)];
         return free.Length == Count
-            ? Task.FromResult(new FreePorts(free))
+            ? Task.FromResult(free)
             : throw new KernelException(
                 $"{Count} ports are needed, but only {free.Length} of those from {First} to {First + RangeLength - 1} are free");
     }
@@ -38,5 +38,3 @@ internal sealed record FindFreePorts(int Count, int Place) : KernelRequest<FreeP
         }
     }
 }
-
-internal sealed record FreePorts(ImmutableArray<int> Ports);

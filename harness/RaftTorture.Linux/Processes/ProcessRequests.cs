@@ -10,17 +10,13 @@ internal sealed record LookAtProcess(int Pid) : KernelRequest<ProcessReading>
 }
 
 /// <summary>The state of a process at one moment.</summary>
-/// <param name="IsAlive">False if there is no such process or it is a zombie. The other values are then 0.</param>
+/// <param name="IsAlive">False if there is no such process or it is a zombie.</param>
 /// <param name="IsStopped">Whether all its threads are stopped; null if the machine does not run Linux and cannot tell.</param>
-/// <param name="CpuMs">The processor time since its start, milliseconds.</param>
-/// <param name="ResidentBytes">Its resident memory.</param>
-internal sealed record ProcessReading(bool IsAlive, bool? IsStopped, double CpuMs, long ResidentBytes)
+internal sealed record ProcessReading(bool IsAlive, bool? IsStopped)
 {
-    private static readonly ProcessReading NoProcess = new(false, OperatingSystem.IsLinux() ? false : null, 0, 0);
-
-    public static ProcessReading Of(int pid) => ProcStat.Read(pid) is { IsDead: false } && CpuClock.ReadMs(pid) is { } cpuMs
-        ? new ProcessReading(true, AreAllStopped(pid), cpuMs, ResidentBytesOf(pid))
-        : NoProcess;
+    public static ProcessReading Of(int pid) => ProcStat.Read(pid) is { IsDead: false }
+        ? new ProcessReading(true, AreAllStopped(pid))
+        : new ProcessReading(false, OperatingSystem.IsLinux() ? false : null);
 
     /// <summary>
     /// Whether all threads are stopped. A signal stops them one by one, so the first may be stopped while others still run.

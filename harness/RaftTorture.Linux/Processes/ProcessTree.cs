@@ -74,25 +74,21 @@ internal static class ProcessTree
 }
 
 /// <summary>Finds the server among a process and its descendants, by a port on which it listens.</summary>
-internal sealed record FindServer(int Pid, int Port) : KernelRequest<FoundServer>
+/// <returns>Its id, or the id in the request if no process listens.</returns>
+internal sealed record FindServer(int Pid, int Port) : KernelRequest<int>
 {
-    protected override Task<FoundServer> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override Task<int> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
         var server = ProcessTree.FindListener(Pid, Port) ?? Pid;
         if (server != Pid)
             services.Get<RegisteredProcesses>().Register(server);
-        return Task.FromResult(new FoundServer(server));
+        return Task.FromResult(server);
     }
 }
 
-/// <param name="Pid">The id of the server, or the id in the request if no process listens.</param>
-internal sealed record FoundServer(int Pid);
-
 /// <inheritdoc cref="ProcessTree.WaitsForInput"/>
-internal sealed record LookAtInput(int Pid) : KernelRequest<InputReading>
+internal sealed record LookAtInput(int Pid) : KernelRequest<bool>
 {
-    protected override Task<InputReading> PerformAsync(KernelServices services, CancellationToken cancellation) =>
-        Task.FromResult(new InputReading(OperatingSystem.IsLinux() && ProcessTree.WaitsForInput(Pid)));
+    protected override Task<bool> PerformAsync(KernelServices services, CancellationToken cancellation) =>
+        Task.FromResult(OperatingSystem.IsLinux() && ProcessTree.WaitsForInput(Pid));
 }
-
-internal sealed record InputReading(bool IsWaiting);

@@ -41,12 +41,12 @@ internal sealed class KernelPacketInjector(KernelNetwork network) : IInjector
             return new FaultEffect(false, $"a partition cuts all {packet.Links.Length} links: the fault could not be confirmed, so nothing was done");
         var before = await network.SeekAsync(measurable, cancellation);
         var appliedAt = Stopwatch.GetTimestamp();
-        var shaped = await network.ShapeAsync(packet, cancellation);
+        var tookMs = await network.ShapeAsync(packet, cancellation);
         var observation = await MeasureAsync(network.WithLatency(packet), measurable, cancellation);
         var counts = await network.CountPacketsAsync(cancellation);
         return new FaultEffect(
             observation.IsSeen,
-            $"applied in {shaped.TookMs:0.0} ms; {Places(measurable, packet)}, one way {before.Total.MedianMs:0.0} > {observation.Sparse.MedianMs:0.0} ms: {observation}; "
+            $"applied in {tookMs:0.0} ms; {Places(measurable, packet)}, one way {before.Total.MedianMs:0.0} > {observation.Sparse.MedianMs:0.0} ms: {observation}; "
             + $"{counts.Seen} packets shaped, {counts.Lost} of them lost, probes among them")
         {
             AppliedAt = appliedAt,
@@ -56,7 +56,7 @@ internal sealed class KernelPacketInjector(KernelNetwork network) : IInjector
     private async Task<FaultEffect> HealAsync(CancellationToken cancellation)
     {
         var healed = network.Packet ?? _unconfirmedHeal ?? new Fault.Packet(network.Links, 0, 0);
-        var shaped = await network.ShapeAsync(null, cancellation);
+        var tookMs = await network.ShapeAsync(null, cancellation);
         var measurable = Measurable(healed);
         var (clean, words) = (false, "a partition cuts all of them");
         for (var measured = 0; measured < HealTries && !clean && !measurable.IsEmpty; measured++)
@@ -68,7 +68,7 @@ internal sealed class KernelPacketInjector(KernelNetwork network) : IInjector
         }
 
         _unconfirmedHeal = clean ? null : healed;
-        return new FaultEffect(clean, $"healed in {shaped.TookMs:0.0} ms; {Places(measurable, healed)}: {words}");
+        return new FaultEffect(clean, $"healed in {tookMs:0.0} ms; {Places(measurable, healed)}: {words}");
     }
 
     private async Task<PacketObservation> MeasureAsync(Fault.Packet packet, ImmutableArray<Link> links, CancellationToken cancellation)

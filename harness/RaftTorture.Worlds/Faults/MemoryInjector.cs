@@ -129,20 +129,8 @@ internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDict
     /// </summary>
     private async Task<MemoryReading> LookAsync(
         IWorldNode node, IWorldProcess process, MemoryReading last, CancellationToken cancellation) =>
-        (process.IsAlive ? await TryAsync(node, new LookAtMemory(process.Pid), cancellation) : null)
-        ?? await TryAsync(node, new LookAtMemoryGroup(last.Group), cancellation) ?? last;
-
-    private async Task<MemoryReading?> TryAsync(IWorldNode node, KernelRequest<MemoryReading> look, CancellationToken cancellation)
-    {
-        try
-        {
-            return await kernel.For(node.Id).AskAsync(look, cancellation);
-        }
-        catch (KernelException)
-        {
-            return null;
-        }
-    }
+        (process.IsAlive ? await kernel.For(node.Id).TryAskAsync(new LookAtMemory(process.Pid), cancellation) : null)
+        ?? await kernel.For(node.Id).TryAskAsync(new LookAtMemoryGroup(last.Group), cancellation) ?? last;
 
     private async Task<FaultEffect> ReleaseAsync(IWorldNode node, CancellationToken cancellation)
     {

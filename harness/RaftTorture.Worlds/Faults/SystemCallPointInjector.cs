@@ -85,11 +85,11 @@ internal sealed class SystemCallPointInjector(InjectorContext context) : IInject
             return await _steps.CauseAsync(step, counted, cancellation);
         if (effect is PointFaultKind.Eio or PointFaultKind.Enospc or PointFaultKind.Shorten or PointFaultKind.Lose)
             ExpectEnd(nodes, isExpected: true); // A node may exit at once when its disk fails.
-        var order = await context.Kernel.AskAsync(
+        var armed = await context.Kernel.AskAsync(
             new ArmPoint(DirectoriesOf(counted), fault.Strike, fault.HitsAll ? DirectoriesOf(fault.Strike.IsLossOfFlushes ? counted : nodes) : [], fault.Seed), cancellation);
         using var struck = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var cause = _steps.CauseAsync(step, counted, struck.Token);
-        var reached = await context.Kernel.AskAsync(new AwaitPoint(order.Id, PointTimeoutMs), cancellation);
+        var reached = await context.Kernel.AskAsync(new AwaitPoint(armed, PointTimeoutMs), cancellation);
         var result = reached.Directory is null
             ? new FaultEffect(false, reached.Words)
             : await EndAsync(fault, nodes, nodes.Single(node => node.Endpoint.DataDirectory == reached.Directory), reached, cancellation);

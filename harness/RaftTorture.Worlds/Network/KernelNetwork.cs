@@ -65,7 +65,8 @@ internal sealed class KernelNetwork(IKernel kernel, IReadOnlyDictionary<string, 
 
     /// <summary>Applies a packet fault, replacing the current one. Null heals it.</summary>
     /// <exception cref="ArgumentException">The cluster has no such link.</exception>
-    public Task<PacketsShaped> ShapeAsync(Fault.Packet? packet, CancellationToken cancellation)
+    /// <returns>How long the change took, milliseconds.</returns>
+    public Task<double> ShapeAsync(Fault.Packet? packet, CancellationToken cancellation)
     {
         var impaired = packet?.Links ?? [];
         var pairs = PairsOf(impaired).Select(pair => new ShapedPair(pair, PacketShape.Of(WithLatency(packet!))));

@@ -114,7 +114,7 @@ internal sealed class SshCluster : IKernel
             KernelRequest<FirewallState> firewall => Join(await AskAllAsync(_ => firewall)),
             CountPackets count => Join(await AskAllAsync(_ => count)),
             ShapePackets shape => (await AskAllAsync(host => shape with { Pairs = [.. shape.Pairs.Where(each => IsTo(host, each.Pair))] }))
-                .MaxBy(shaped => shaped.TookMs)!,
+                .Max(),
             ProbeLinks probe =>
                 Join(probe, await AskAllAsync(host => probe with { Nodes = SeenBy(host), Links = From(host, probe.Links) })),
             ProbeConnections probe => new ConnectionReport(
@@ -148,12 +148,12 @@ internal sealed class SshCluster : IKernel
     {
         var states = await Task.WhenAll(Hosts.Select(host => InspectAsync(host, cancellation)));
         var echoes = await Task.WhenAll(Hosts.Select(host => host.AskAsync(new StartEcho(AddressOf(host), PeersOf(host)), cancellation)));
-        _probed = [.. Hosts.Zip(echoes, (host, echo) => new ProbedNode(host.Name, AddressOf(host), OwnNetwork) { EchoPort = echo.Port })];
+        _probed = [.. Hosts.Zip(echoes, (host, echo) => new ProbedNode(host.Name, AddressOf(host), OwnNetwork) { EchoPort = echo })];
         var rules = new HostRules([.. Hosts.Zip(echoes).SelectMany(each => new SparedPort[]
         {
             new(AddressOf(each.First), "tcp", each.First.Survey.SshPort, IsSource: true),
             new(AddressOf(each.First), "tcp", each.First.Survey.SshPort, IsSource: false),
-            new(AddressOf(each.First), "udp", each.Second.Port, IsSource: true),
+            new(AddressOf(each.First), "udp", each.Second, IsSource: true),
         })]);
         await Task.WhenAll(Hosts.Select(host => host.AskAsync(new UseHostRules(rules), cancellation)));
         _noNetworkFaults = await WhyNoNetworkFaultsAsync(states, cancellation);

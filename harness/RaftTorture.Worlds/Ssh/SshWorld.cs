@@ -93,7 +93,7 @@ internal sealed class SshWorld(SshCluster cluster, WorldAbilities abilities, str
             await _disks[node.Node].OpenAsync(cancellation);
             var start =
                 new StartNode([.. launch.InstalledProgram, .. launch.Arguments], launch.Environment, launch.Directory ?? host.Directory);
-            var pid = (await host.AskAsync(start with { HasEmptyInput = launch.HasEmptyInput }, cancellation)).Pid;
+            var pid = await host.AskAsync(start with { HasEmptyInput = launch.HasEmptyInput }, cancellation);
             if (abilities.HasAny(FaultKind.Memory))
                 await JoinMemoryGroupAsync(host, pid, cancellation);
             return new HostProcess(host, pid, node.DataDirectory, log);
@@ -165,8 +165,8 @@ internal sealed class SshWorld(SshCluster cluster, WorldAbilities abilities, str
             await host.AskAsync(new PackFiles(await _disks[host.Name].OpenAsync(CancellationToken.None), archive), CancellationToken.None);
             Directory.CreateDirectory(target);
             await using var copy = File.Create($"{target}.tar.gz", bufferSize: 1 << 16, FileOptions.DeleteOnClose);
-            while (await host.AskAsync(new ReadPiece(archive, copy.Length), CancellationToken.None) is { Base64.Length: > 0 } piece)
-                await copy.WriteAsync(Convert.FromBase64String(piece.Base64));
+            while (await host.AskAsync(new ReadPiece(archive, copy.Length), CancellationToken.None) is { Length: > 0 } piece)
+                await copy.WriteAsync(piece);
             copy.Position = 0;
             await using var tar = new GZipStream(copy, CompressionMode.Decompress);
             await SparseFiles.ExtractAsync(tar, target, CancellationToken.None);

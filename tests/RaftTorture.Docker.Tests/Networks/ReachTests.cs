@@ -52,10 +52,10 @@ public sealed class ReachTests
     public async Task A_port_that_is_in_use_is_skipped()
     {
         await using var kernel = new OwnKernel();
-        var first = (await kernel.AskAsync(new FindFreePorts(1, 77), None)).Ports.Single();
+        var first = (await kernel.AskAsync(new FindFreePorts(1, 77), None)).Single();
         using var taken = new TcpListener(IPAddress.Loopback, first);
         taken.Start();
-        Assert.That((await kernel.AskAsync(new FindFreePorts(1, 77), None)).Ports.Single(), Is.Not.EqualTo(first));
+        Assert.That((await kernel.AskAsync(new FindFreePorts(1, 77), None)).Single(), Is.Not.EqualTo(first));
         Assert.That(async () => await kernel.AskAsync(new FindFreePorts(20_000, 0), None), Throws.TypeOf<KernelException>());
     }
 

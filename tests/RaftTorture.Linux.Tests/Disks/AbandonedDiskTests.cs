@@ -99,7 +99,7 @@ public sealed class AbandonedDiskTests
     private async Task<int> ClearAsync()
     {
         await using var kernel = new OwnKernel();
-        return (await kernel.AskAsync(new ClearAbandonedDisks(Mark), default)).Count;
+        return await kernel.AskAsync(new ClearAbandonedDisks(Mark), default);
     }
 
     private static string ImageOf(string device)

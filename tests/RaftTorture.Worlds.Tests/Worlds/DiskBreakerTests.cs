@@ -82,7 +82,7 @@ public sealed class DiskBreakerTests
         var (blocks, isPulled) = (0, false);
         var kernel = new ScriptedKernel(request => request switch
         {
-            LookAtProcess => new ProcessReading(isThere, false, 0, 0),
+            LookAtProcess => new ProcessReading(isThere, false),
             ProbeDisk probe => Reading(probe, isPulled ? laterMs : ++blocks == 3 ? worstMs : NormalMs),
             _ => Pull(),
         });

@@ -69,7 +69,7 @@ public sealed class SshTests
         var start = new StartNode(
             ["sh", "-c", "printf '%s\\n' \"$0\" \"$WORD\"; exit 3", text], new NodeLaunch([], []).Environment.Add("WORD", text), "/");
 
-        var read = new ReadNode((await host.AskAsync(start, CancellationToken.None)).Pid);
+        var read = new ReadNode(await host.AskAsync(start, CancellationToken.None));
 
         var outputs = new List<NodeOutput>();
         while (outputs.LastOrDefault()?.Code is null)
@@ -89,8 +89,8 @@ public sealed class SshTests
         var open = await host.AskAsync(start, CancellationToken.None);
         var empty = await host.AskAsync(start with { HasEmptyInput = true }, CancellationToken.None);
 
-        Assert.That(() => ProcessTree.WaitsForInput(open.Pid), Is.True.After((int)Hang.Limit.TotalMilliseconds, 20));
-        Assert.That((await host.AskAsync(new ReadNode(empty.Pid), CancellationToken.None).WaitAsync(Hang.Limit)).Code, Is.EqualTo(3));
+        Assert.That(() => ProcessTree.WaitsForInput(open), Is.True.After((int)Hang.Limit.TotalMilliseconds, 20));
+        Assert.That((await host.AskAsync(new ReadNode(empty), CancellationToken.None).WaitAsync(Hang.Limit)).Code, Is.EqualTo(3));
     }
 
     [TestCase("sleep 0.5; touch done; exit", 600, ExpectedResult = true)]
@@ -102,7 +102,7 @@ public sealed class SshTests
         await using var host = new OwnKernel();
         var server = $"trap '{handler}' TERM; echo $$; exec > /dev/null 2>&1; while :; do sleep 0.1; done";
         var start = new StartNode(["sh", "-c", "sh -c \"$0\"; exit", server], new NodeLaunch([], []).Environment, folder.Path);
-        var read = new ReadNode((await host.AskAsync(start, CancellationToken.None)).Pid);
+        var read = new ReadNode(await host.AskAsync(start, CancellationToken.None));
         var serverPid = int.Parse((await host.AskAsync(read, CancellationToken.None)).Lines[0]);
 
         await host.AskAsync(new BeginShutdown(read.Pid, TimeSpan.FromSeconds(seconds)), CancellationToken.None);

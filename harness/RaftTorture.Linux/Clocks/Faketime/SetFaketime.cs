@@ -20,19 +20,18 @@ internal sealed record SetFaketime(int Pid, string File, FakedTime Time) : Kerne
 /// <summary>Reads whether a process has loaded a library.</summary>
 /// <param name="Pid">The process id on the kernel's machine.</param>
 /// <param name="Library">The path of the library, as seen by the process.</param>
-internal sealed record CheckLibraryLoaded(int Pid, string Library) : KernelRequest<LibraryLoaded>
+/// <returns>False for static programs and for setuid programs: both ignore LD_PRELOAD.</returns>
+internal sealed record CheckLibraryLoaded(int Pid, string Library) : KernelRequest<bool>
 {
     protected override string FileFailure => $"the loaded libraries of process {Pid} cannot be read";
 
-    protected override Task<LibraryLoaded> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override Task<bool> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
         var name = Path.GetFileName(Library);
-        return Task.FromResult(new LibraryLoaded(File.ReadLines($"/proc/{Pid}/maps").Any(line => Path.GetFileName(line).StartsWith(name, StringComparison.Ordinal))));
+        var mapped = File.ReadLines($"/proc/{Pid}/maps").Select(line => Path.GetFileName(line));
+        return Task.FromResult(mapped.Any(file => file.StartsWith(name, StringComparison.Ordinal)));
     }
 }
-
-/// <param name="IsLoaded">False for static programs and for setuid programs: both ignore LD_PRELOAD.</param>
-internal sealed record LibraryLoaded(bool IsLoaded);
 
 /// <summary>A wall clock error that libfaketime applies.</summary>
 /// <param name="OffsetMs">Current offset, milliseconds; negative if behind.</param>

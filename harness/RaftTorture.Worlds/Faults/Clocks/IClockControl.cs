@@ -75,7 +75,7 @@ internal sealed class FaketimeClockControl(IKernel kernel, Func<string, Faketime
     {
         try
         {
-            return (await kernel.For(node).AskAsync(new CheckLibraryLoaded(process.Pid, placeOf(node).Library), cancellation)).IsLoaded
+            return await kernel.For(node).AskAsync(new CheckLibraryLoaded(process.Pid, placeOf(node).Library), cancellation)
                 ? "libfaketime is loaded, but does not affect programs that read the time without the C library, such as those in Go"
                 : "libfaketime is not loaded: static programs, and those with another C library, ignore it";
         }
