@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using RaftTorture.Linux.Cleanup;
+using RaftTorture.Linux.Processes;
 
 namespace RaftTorture.Linux.Disks;
 
@@ -28,15 +29,8 @@ internal sealed record ClearAbandonedDisks(string Mark = ClearAbandonedDisks.Ima
     /// <param name="name">Such as <c>loop3</c>.</param>
     private bool HasMark(string name)
     {
-        try
-        {
-            var image = File.ReadAllText($"/sys/block/{name}/loop/backing_file");
-            return image.Contains(Mark, StringComparison.Ordinal) && DeviceDirectoryIdentity.Judge(image);
-        }
-        catch (IOException)
-        {
-            return false; // The device has been released.
-        }
+        var image = KernelFiles.ReadText($"/sys/block/{name}/loop/backing_file");
+        return image.Contains(Mark, StringComparison.Ordinal) && DeviceDirectoryIdentity.Judge(image);
     }
 
     /// <returns>Whether it was frozen. A disk that is only unlocked may have just been released, and disappears by itself.</returns>

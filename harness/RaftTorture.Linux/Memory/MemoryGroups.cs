@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.Win32.SafeHandles;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Processes;
@@ -65,9 +66,13 @@ internal sealed class MemoryGroups : IAsyncDisposable
 
     private async Task RemoveAllAsync()
     {
-        for (var start = TimeProvider.System.GetTimestamp(); _made.RemoveAll(group => Remove(group.Directory) || !Directory.Exists(group.Directory)) >= 0 && _made.Count > 0;)
+        var start = Stopwatch.GetTimestamp();
+        while (true)
         {
-            if (TimeProvider.System.GetElapsedTime(start) > RemoveTimeout)
+            _made.RemoveAll(group => Remove(group.Directory) || !Directory.Exists(group.Directory));
+            if (_made.Count == 0)
+                return;
+            if (Stopwatch.GetElapsedTime(start) > RemoveTimeout)
                 throw new KernelException($"processes are still running in {string.Join(", ", _made.Select(group => group.Directory))}");
             foreach (var pid in _made.SelectMany(Members))
                 Signal.Kill.SendTo(pid);
@@ -122,17 +127,8 @@ internal sealed class MemoryGroups : IAsyncDisposable
         }
     }
 
-    private static int[] Members(MemoryGroup group)
-    {
-        try
-        {
-            return [.. File.ReadLines($"{group.Directory}/cgroup.procs").Select(int.Parse).Where(pid => pid > 0)];
-        }
-        catch (IOException)
-        {
-            return [];
-        }
-    }
+    private static IEnumerable<int> Members(MemoryGroup group) =>
+        KernelFiles.ReadLines($"{group.Directory}/cgroup.procs").Select(int.Parse).Where(pid => pid > 0);
 
     /// <summary>Removes a group. Returns false if the kernel refuses, as it does while the group has processes.</summary>
     private static bool Remove(string directory)

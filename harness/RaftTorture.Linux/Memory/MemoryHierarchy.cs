@@ -1,3 +1,5 @@
+using RaftTorture.Linux.Processes;
+
 namespace RaftTorture.Linux.Memory;
 
 /// <summary>The root of the memory control groups, version 1 or 2 (cgroups(7)).</summary>
@@ -31,35 +33,13 @@ internal sealed record MemoryHierarchy(string Root, bool IsVersion2)
 
     private static MemoryHierarchy? At(string place) =>
         File.Exists($"{place}/memory/memory.usage_in_bytes") ? new MemoryHierarchy($"{place}/memory", false)
-        : Controllers(place).Contains("memory") ? new MemoryHierarchy(place, true)
+        : KernelFiles.ReadText($"{place}/cgroup.controllers").Split([' ', '\n']).Contains("memory") ? new MemoryHierarchy(place, true)
         : null;
-
-    private static string[] Controllers(string place)
-    {
-        try
-        {
-            return File.ReadAllText($"{place}/cgroup.controllers").Split([' ', '\n']);
-        }
-        catch (Exception absent) when (absent is IOException or UnauthorizedAccessException)
-        {
-            return [];
-        }
-    }
 
     /// <summary>Parses lines such as <c>4:memory:/docker/1f</c>, or <c>0::/docker/1f</c> in version 2.</summary>
     private string PathOf(int pid) => File.ReadLines($"/proc/{pid}/cgroup")
         .Select(line => line.Split(':', 3))
         .First(fields => IsVersion2 ? fields[0] == "0" : fields[1].Split(',').Contains("memory"))[2];
 
-    private static bool Holds(string group, int pid)
-    {
-        try
-        {
-            return File.ReadLines($"{group}/cgroup.procs").Contains($"{pid}");
-        }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
-        {
-            return false;
-        }
-    }
+    private static bool Holds(string group, int pid) => KernelFiles.ReadLines($"{group}/cgroup.procs").Contains($"{pid}");
 }

@@ -67,17 +67,7 @@ internal sealed class HeldCall
     public bool Return(long result) => Answer(result, 0, 0);
 
     /// <summary>Whether the kernel says that the thread is inside this call.</summary>
-    public bool IsSeen()
-    {
-        try
-        {
-            return File.ReadAllText($"/proc/{Thread}/syscall").StartsWith(string.Create(CultureInfo.InvariantCulture, $"{Number} "), StringComparison.Ordinal);
-        }
-        catch (Exception hidden) when (hidden is IOException or UnauthorizedAccessException)
-        {
-            return false;
-        }
-    }
+    public bool IsSeen() => KernelFiles.ReadText($"/proc/{Thread}/syscall").StartsWith($"{Number} ", StringComparison.Ordinal);
 
     /// <summary>
     /// The full path of the file that the call acts on, with no symbolic link among its directories; null if it has none.

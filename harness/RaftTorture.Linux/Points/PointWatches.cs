@@ -127,23 +127,10 @@ internal sealed class PointWatches : IAsyncDisposable
     }
 
     /// <summary>The filter's listener among the descriptors of a process.</summary>
-    private static int? FindListener(int pid)
-    {
-        try
-        {
-            foreach (var link in Directory.EnumerateFileSystemEntries($"/proc/{pid}/fd"))
-            {
-                if (SystemCalls.TargetOf(link) == "anon_inode:seccomp notify")
-                    return int.Parse(Path.GetFileName(link), CultureInfo.InvariantCulture);
-            }
-        }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
-        {
-            // The process has exited.
-        }
-
-        return null;
-    }
+    private static int? FindListener(int pid) => KernelFiles.ListDescriptors(pid)
+        .Where(open => open.Target == "anon_inode:seccomp notify")
+        .Select(open => (int?)open.Number)
+        .FirstOrDefault();
 }
 
 /// <summary>An armed fault that waits for its point.</summary>

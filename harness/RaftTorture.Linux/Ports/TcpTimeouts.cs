@@ -13,27 +13,11 @@ internal static class TcpTimeouts
     /// <summary>The connected sockets of a process and its descendants that have <c>SO_KEEPALIVE</c> or <c>TCP_USER_TIMEOUT</c>.</summary>
     public static IEnumerable<(IPEndPoint Local, IPEndPoint Remote)> Find(int pid) =>
         from process in ProcessTree.Descendants(pid).Prepend(pid)
-        from descriptor in SocketsOf(process)
-        let ends = Read(process, descriptor)
+        from open in KernelFiles.ListDescriptors(process)
+        where open.Target.StartsWith("socket:", StringComparison.Ordinal)
+        let ends = Read(process, open.Number)
         where ends is not null
         select ends.Value;
-
-    private static int[] SocketsOf(int pid)
-    {
-        try
-        {
-            return
-            [
-                .. new DirectoryInfo($"/proc/{pid}/fd").EnumerateFileSystemInfos()
-                    .Where(link => link.LinkTarget?.StartsWith("socket:", StringComparison.Ordinal) is true)
-                    .Select(link => int.Parse(link.Name, System.Globalization.CultureInfo.InvariantCulture)),
-            ];
-        }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
-        {
-            return [];
-        }
-    }
 
     /// <summary>Reads the options from a copy of the descriptor. It only reads, so the program notices nothing.</summary>
     private static (IPEndPoint Local, IPEndPoint Remote)? Read(int pid, int descriptor)

@@ -37,7 +37,11 @@ internal sealed record MeasureUsage(int Pid, string DataPath) : KernelRequest<Us
     private static long? ResidentBytes(int pid)
     {
         if (OperatingSystem.IsLinux())
-            return ProcessReading.ResidentBytesOf(pid) is > 0 and var bytes ? bytes : null;
+        {
+            var pages = long.Parse(File.ReadAllText($"/proc/{pid}/statm").Split(' ')[1]);
+            return pages > 0 ? pages * Environment.SystemPageSize : null;
+        }
+
         using var process = Process.GetProcessById(pid);
         return process.WorkingSet64;
     }

@@ -23,27 +23,9 @@ internal sealed record ProcessReading(bool IsAlive, bool? IsStopped)
     /// </summary>
     public static bool AreAllStopped(int pid)
     {
-        try
-        {
-            var threads = Directory.GetDirectories($"/proc/{pid}/task");
-            return threads.Length > 0 && threads.All(thread => ProcStat.OfThread(pid, Path.GetFileName(thread)) is null or { IsStopped: true } or { IsDead: true });
-        }
-        catch (IOException)
-        {
-            return false;
-        }
-    }
-
-    public static long ResidentBytesOf(int pid)
-    {
-        try
-        {
-            return long.Parse(File.ReadAllText($"/proc/{pid}/statm").Split(' ')[1]) * Environment.SystemPageSize;
-        }
-        catch (IOException)
-        {
-            return 0;
-        }
+        var threads = ProcessTree.ThreadsOf(pid);
+        var states = threads.Select(thread => ProcStat.OfThread(pid, Path.GetFileName(thread)));
+        return threads.Length > 0 && states.All(state => state is null or { IsStopped: true } or { IsDead: true });
     }
 }
 

@@ -11,34 +11,33 @@ internal static class ProcessTree
     /// <summary>All descendants of a process, parents before their children. Empty if the process is gone.</summary>
     public static IEnumerable<int> Descendants(int pid) =>
         ThreadsOf(pid)
-            .SelectMany(thread => TryRead(() => File.ReadAllText($"{thread}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries)))
+            .SelectMany(thread => KernelFiles.ReadText($"{thread}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries))
             .Select(child => int.Parse(child, CultureInfo.InvariantCulture))
             .SelectMany(child => Descendants(child).Prepend(child));
 
     /// <summary>The directories of its threads in <c>/proc</c>. Empty if the process is gone.</summary>
-    public static string[] ThreadsOf(int pid) => TryRead(() => Directory.EnumerateDirectories($"/proc/{pid}/task"));
+    public static string[] ThreadsOf(int pid) => KernelFiles.ListEntries($"/proc/{pid}/task");
 
     /// <summary>The paths that a process has open, as it sees them, without its standard streams. Empty if it is gone.</summary>
-    public static IEnumerable<string> OpenPathsOf(int pid) => TryRead(() => Directory.EnumerateFileSystemEntries($"/proc/{pid}/fd"))
-        .Where(link => Path.GetFileName(link) is not ("0" or "1" or "2"))
-        .Select(SystemCalls.TargetOf).OfType<string>().Where(Path.IsPathRooted);
+    public static IEnumerable<string> OpenPathsOf(int pid) =>
+        KernelFiles.ListDescriptors(pid).Where(open => open.Number > 2).Select(open => open.Target).Where(Path.IsPathRooted);
 
     /// <summary>Whether the process is the first of a PID namespace below ours, as that of a container is.</summary>
     public static bool IsContainerInit(int pid) => OperatingSystem.IsLinux()
-        && TryRead(() => File.ReadLines($"/proc/{pid}/status")).Any(line => line.Split('\t') is ["NSpid:", _, .., "1"]);
+        && KernelFiles.ReadLines($"/proc/{pid}/status").Any(line => line.Split('\t') is ["NSpid:", _, .., "1"]);
 
     /// <summary>The process or descendant that listens on a TCP port; null if none does.</summary>
     public static int? FindListener(int pid, int port)
     {
         const string listening = "0A";
         var sockets = ((string[])["tcp", "tcp6"])
-            .SelectMany(table => TryRead(() => File.ReadLines($"/proc/{pid}/net/{table}")))
+            .SelectMany(table => KernelFiles.ReadLines($"/proc/{pid}/net/{table}"))
             .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
             .Where(fields => fields[3] == listening && fields[1].EndsWith($":{port:X4}", StringComparison.Ordinal))
             .Select(fields => $"socket:[{fields[9]}]")
-            .ToHashSet<string?>();
+            .ToHashSet();
         return Descendants(pid).Prepend(pid).Cast<int?>().FirstOrDefault(each =>
-            TryRead(() => Directory.EnumerateFileSystemEntries($"/proc/{each}/fd")).Select(SystemCalls.TargetOf).Any(sockets.Contains));
+            KernelFiles.ListDescriptors(each!.Value).Any(open => sockets.Contains(open.Target)));
     }
 
     /// <summary>
@@ -54,22 +53,10 @@ internal static class ProcessTree
 
         bool Waits(int process) =>
             Words(ThreadsOf(process).Select(thread => $"{thread}/syscall")).Any(call => call is [_, "0x0", ..] && reads.Contains(call[0]))
-            || Words(TryRead(() => Directory.EnumerateFiles($"/proc/{process}/fdinfo"))).Any(line => line is ["tfd:", "0", ..]);
+            || Words(KernelFiles.ListEntries($"/proc/{process}/fdinfo")).Any(line => line is ["tfd:", "0", ..]);
 
-        static IEnumerable<string[]> Words(IEnumerable<string> files) => files.SelectMany(file => TryRead(() => File.ReadLines(file)))
+        static IEnumerable<string[]> Words(IEnumerable<string> files) => files.SelectMany(KernelFiles.ReadLines)
             .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries));
-    }
-
-    private static string[] TryRead(Func<IEnumerable<string>> read)
-    {
-        try
-        {
-            return [.. read()];
-        }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
-        {
-            return [];
-        }
     }
 }
 

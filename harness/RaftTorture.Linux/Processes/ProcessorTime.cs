@@ -22,19 +22,9 @@ internal readonly record struct ProcessorTime(TimeSpan Used, TimeSpan Waited)
     public TimeSpan WithoutWaits(TimeSpan elapsed) =>
         TimeSpan.FromTicks(Math.Min(elapsed.Ticks, Math.Max((elapsed - Waited).Ticks, Used.Ticks)));
 
-    private static ProcessorTime ReadThread(string directory)
-    {
-        try
-        {
-            return File.ReadAllText($"{directory}/schedstat").Split(' ') is [var used, var waited, ..]
-                ? new(Parse(used), Parse(waited))
-                : default;
-        }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
-        {
-            return default;
-        }
+    private static ProcessorTime ReadThread(string directory) =>
+        KernelFiles.ReadText($"{directory}/schedstat").Split(' ') is [var used, var waited, ..] ? new(Parse(used), Parse(waited)) : default;
 
-        static TimeSpan Parse(string ns) => TimeSpan.FromTicks(long.Parse(ns, CultureInfo.InvariantCulture) / TimeSpan.NanosecondsPerTick);
-    }
+    private static TimeSpan Parse(string ns) =>
+        TimeSpan.FromTicks(long.Parse(ns, CultureInfo.InvariantCulture) / TimeSpan.NanosecondsPerTick);
 }

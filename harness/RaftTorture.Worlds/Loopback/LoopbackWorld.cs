@@ -103,28 +103,10 @@ internal static class MarkedProcesses
     /// <summary>Kills this user's processes that have the mark in their environment.</summary>
     public static void Kill(string mark)
     {
-        foreach (var pid in With(mark))
-            Signal.Kill.SendTo(pid);
-    }
-
-    private static IReadOnlyList<int> With(string mark) =>
-    [
-        .. from directory in Directory.EnumerateDirectories("/proc")
-           let pid = int.TryParse(Path.GetFileName(directory), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0
-           where pid > 0 && EnvironmentOf(pid).Contains($"{Variable}={mark}")
-           select pid,
-    ];
-
-    /// <returns>Empty if the process is gone or belongs to another user.</returns>
-    private static string[] EnvironmentOf(int pid)
-    {
-        try
+        foreach (var pid in KernelFiles.ListProcesses())
         {
-            return File.ReadAllText($"/proc/{pid}/environ").Split('\0');
-        }
-        catch (Exception hidden) when (hidden is IOException or UnauthorizedAccessException)
-        {
-            return [];
+            if (KernelFiles.ReadText($"/proc/{pid}/environ").Split('\0').Contains($"{Variable}={mark}"))
+                Signal.Kill.SendTo(pid);
         }
     }
 }

@@ -1,12 +1,14 @@
 using System.ComponentModel;
 using RaftTorture.Linux;
+using RaftTorture.Linux.Processes;
 using RaftTorture.Linux.Programs;
 using RaftTorture.Running;
 
 namespace RaftTorture.Worlds.Netns;
 
 /// <summary>Finds out how network namespaces can be created here: as root, or in a user namespace.</summary>
-internal sealed class NetnsAbility
+/// <param name="readSysctl">Replaces the reading of settings below <c>/proc/sys</c>.</param>
+internal sealed class NetnsAbility(Func<string, string?>? readSysctl = null)
 {
     /// <summary>The arguments for new network, mount and PID namespaces. When <c>unshare</c> is killed, everything in them is killed too.</summary>
     /// <remarks>
@@ -18,11 +20,6 @@ internal sealed class NetnsAbility
     private static readonly string[] RootlessArguments = ["-U", "-r", .. RootArguments];
 
     private static readonly string[] Needed = ["unshare", "setpriv", "nsenter", "setsid", "ip"];
-
-    private readonly Func<string, string?> _readSysctl;
-
-    /// <param name="readSysctl">Reads a setting below <c>/proc/sys</c>; null if it does not exist.</param>
-    public NetnsAbility(Func<string, string?>? readSysctl = null) => _readSysctl = readSysctl ?? ReadSysctl;
 
     /// <summary>
     /// Tests whether namespaces can be created, by connecting two interfaces in new namespaces, which disappear afterwards.
@@ -44,9 +41,9 @@ internal sealed class NetnsAbility
 
     /// <summary>Returns the command that allows user namespaces, depending on which kernel setting forbids them.</summary>
     internal string Remedy() =>
-        _readSysctl("kernel/unprivileged_userns_clone") == "0" ? "sudo sysctl -w kernel.unprivileged_userns_clone=1"
-        : _readSysctl("kernel/apparmor_restrict_unprivileged_userns") == "1" ? "sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0"
-        : _readSysctl("user/max_user_namespaces") == "0" ? "sudo sysctl -w user.max_user_namespaces=15000"
+        Sysctl("kernel/unprivileged_userns_clone") == "0" ? "sudo sysctl -w kernel.unprivileged_userns_clone=1"
+        : Sysctl("kernel/apparmor_restrict_unprivileged_userns") == "1" ? "sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0"
+        : Sysctl("user/max_user_namespaces") == "0" ? "sudo sysctl -w user.max_user_namespaces=15000"
         : "run as root; in a container, start it with --privileged, or with --cap-add SYS_ADMIN "
             + "--cap-add NET_ADMIN --security-opt seccomp=unconfined";
 
@@ -67,9 +64,5 @@ internal sealed class NetnsAbility
         }
     }
 
-    private static string? ReadSysctl(string path)
-    {
-        var file = Path.Combine("/proc/sys", path);
-        return File.Exists(file) ? File.ReadAllText(file).Trim() : null;
-    }
+    private string? Sysctl(string path) => readSysctl is null ? KernelFiles.ReadText($"/proc/sys/{path}").Trim() : readSysctl(path);
 }

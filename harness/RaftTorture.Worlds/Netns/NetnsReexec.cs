@@ -171,8 +171,5 @@ internal static class NetnsOuterProcess
 
     /// <summary>Finds child processes by scanning /proc, because not every kernel lists the children of a process.</summary>
     private static IEnumerable<int> ChildrenOf(int parent) =>
-        from directory in Directory.EnumerateDirectories("/proc")
-        let pid = int.TryParse(Path.GetFileName(directory), CultureInfo.InvariantCulture, out var number) ? number : 0
-        where pid > 0 && ProcStat.Read(pid) is { } stat && stat.Parent == parent
-        select pid;
+        KernelFiles.ListProcesses().Where(pid => ProcStat.Read(pid)?.Parent == parent);
 }
