@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Clocks.Faketime;
+using RaftTorture.Linux.Processes;
 using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Linux.Clocks;
@@ -61,40 +62,13 @@ internal sealed record TrySkew : KernelRequest<Ability>
     {
         if (SkewBlob.WhyMissing is { } why)
             return Ability.Missing(why, ClockAbility.Fallback);
-        using var trial = Start();
-        try
-        {
-            var start = Stopwatch.GetTimestamp();
-            var skews = services.Get<SkewedProcesses>();
-            var skew = await skews.SetAsync(trial.Id, static ended => ended with { WallOffsetNs = -ClockSkew.NsPerMs }, cancellation);
-            await skews.ResetAsync(trial.Id, cancellation);
-            return skew is { IsPatched: true, WallOffsetMs: -1 }
-                ? new Ability(true, $"per process, through its vDSO: patched and reset one in {Stopwatch.GetElapsedTime(start).TotalMilliseconds:0.0} ms")
-                : Ability.Missing($"a patched process did not keep its clock error: {skew}", ClockAbility.Fallback);
-        }
-        finally
-        {
-            trial.Kill();
-            await trial.WaitForExitAsync(CancellationToken.None);
-        }
+        await using var trial = new TrialProcess();
+        var start = Stopwatch.GetTimestamp();
+        var skews = services.Get<SkewedProcesses>();
+        var skew = await skews.SetAsync(trial.Id, static ended => ended with { WallOffsetNs = -ClockSkew.NsPerMs }, cancellation);
+        await skews.ResetAsync(trial.Id, cancellation);
+        return skew is { IsPatched: true, WallOffsetMs: -1 }
+            ? new Ability(true, $"per process, through its vDSO: patched and reset one in {Stopwatch.GetElapsedTime(start).TotalMilliseconds:0.0} ms")
+            : Ability.Missing($"a patched process did not keep its clock error: {skew}", ClockAbility.Fallback);
     }
-
-    /// <summary>
-    /// Starts the test process. Where there is no <c>sleep</c>, as in the agent's image, it starts this program instead, which is stopped
-    /// before it gets far.
-    /// </summary>
-    private static Process Start()
-    {
-        try
-        {
-            return Start("sleep", "60");
-        }
-        catch (Win32Exception)
-        {
-            return Start(Environment.ProcessPath!, "--version");
-        }
-    }
-
-    private static Process Start(string program, string argument) =>
-        Process.Start(new ProcessStartInfo(program, [argument]) { RedirectStandardOutput = true, RedirectStandardError = true })!;
 }

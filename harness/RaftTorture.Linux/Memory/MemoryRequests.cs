@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using RaftTorture.Linux.Cleanup;
+using RaftTorture.Linux.Processes;
 
 namespace RaftTorture.Linux.Memory;
 
@@ -78,8 +79,8 @@ internal sealed record TryLimitingMemory : KernelRequest<Ability>
     {
         if (MemoryHierarchy.Find() is not { } hierarchy)
             return Ability.Missing("the kernel has no memory control groups", Remedy);
-        using var trial = Process.Start(new ProcessStartInfo("sleep", ["10"]))!;
         await using var groups = new MemoryGroups();
+        await using var trial = new TrialProcess(); // Disposed first, because a group with a process cannot be removed.
         try
         {
             var group = groups.Make(trial.Id, "trial");
@@ -91,11 +92,6 @@ internal sealed record TryLimitingMemory : KernelRequest<Ability>
         catch (Exception refused) when (refused is KernelException or IOException or UnauthorizedAccessException)
         {
             return Ability.Missing(refused.Message, Remedy);
-        }
-        finally
-        {
-            trial.Kill();
-            await trial.WaitForExitAsync(CancellationToken.None);
         }
     }
 }

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Reflection;
 using RaftTorture.Linux.Cleanup;
+using RaftTorture.Running;
 
 namespace RaftTorture.Linux.Processes;
 
@@ -14,50 +15,34 @@ internal sealed record TryStopping : KernelRequest<Ability>
     {
         if (!OperatingSystem.IsLinux())
             return Ability.Missing("it needs Linux's /proc", "run on Linux, or use --world docker");
-        using var trial = Start();
-        try
-        {
-            return await IsSeenToStopAsync(trial.Id, cancellation)
-                ? new Ability(true, "SIGSTOP and SIGCONT, ten times a second")
-                : Ability.Missing("a process did not appear as stopped after SIGSTOP", "mount /proc without hidepid");
-        }
-        finally
-        {
-            trial.Kill();
-            await trial.WaitForExitAsync(CancellationToken.None);
-        }
-    }
-
-    /// <summary>Starts a program that waits for input for ever: <c>cat</c>, or the agent on a machine that lacks it.</summary>
-    private static Process Start()
-    {
-        try
-        {
-            return Start("cat");
-        }
-        catch (Win32Exception)
-        {
-            return Start(Environment.ProcessPath!, Assembly.GetEntryAssembly()!.Location, "agent");
-        }
-    }
-
-    private static Process Start(string program, params string[] arguments) => Process.Start(new ProcessStartInfo(program, arguments)
-    {
-        RedirectStandardInput = true,
-        RedirectStandardOutput = true,
-        RedirectStandardError = true,
-    })!;
-
-    private static async Task<bool> IsSeenToStopAsync(int pid, CancellationToken cancellation)
-    {
-        Signal.Stop.SendTo(pid);
+        await using var trial = new TrialProcess();
+        Signal.Stop.SendTo(trial.Id);
         for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < StopTimeout;)
         {
-            if (ProcessReading.Of(pid) is { IsStopped: true })
-                return true;
+            if (ProcessReading.Of(trial.Id) is { IsStopped: true })
+                return new Ability(true, "SIGSTOP and SIGCONT, ten times a second");
             await Task.Delay(1, cancellation);
         }
 
-        return false;
+        return Ability.Missing("a process did not appear as stopped after SIGSTOP", "mount /proc without hidepid");
+    }
+}
+
+/// <summary>An idle process on which a fault is tried. Disposal kills it.</summary>
+internal sealed class TrialProcess : IAsyncDisposable
+{
+    private readonly Process _process = Process.Start(ExternalProgram.StartInfo(Command))!;
+
+    public int Id => _process.Id;
+
+    /// <summary>In an image without <c>sleep</c> it is this program, which is stopped before it gets far.</summary>
+    private static string[] Command =>
+        ExternalProgram.Locate("sleep") is { } sleep ? [sleep, "60"] : [Environment.ProcessPath!, "--version"];
+
+    public async ValueTask DisposeAsync()
+    {
+        _process.Kill();
+        await _process.WaitForExitAsync();
+        _process.Dispose();
     }
 }
