@@ -155,7 +155,8 @@ public sealed class AgentTests
     {
         var (near, far) = await AgentPair.ConnectAsync();
         far.Dispose();
-        Assert.That(async () => await AgentKernel.OpenAsync(new System.Net.Sockets.NetworkStream(near, ownsSocket: true), CancellationToken.None), Gone);
+        var stream = new System.Net.Sockets.NetworkStream(near, ownsSocket: true);
+        Assert.That(async () => await AgentKernel.OpenAsync(stream, stream, CancellationToken.None), Gone);
     }
 
     private static NUnit.Framework.Constraints.IResolveConstraint Gone => Throws.TypeOf<KernelException>().With.Message.StartsWith("the agent is gone");

@@ -8,17 +8,17 @@ namespace RaftTorture.Linux.Tests;
 public sealed class RequestKindTests
 {
     private static IEnumerable<TestCaseData> Kinds => RequestKinds.All.Values.OrderBy(kind => kind.Name, StringComparer.Ordinal)
-        .Select(kind => new TestCaseData(kind.Request, kind.Reply).SetArgDisplayNames(kind.Name));
+        .Select(kind => new TestCaseData(kind, ReplyOf(kind)).SetArgDisplayNames(kind.Name));
 
     [TestCaseSource(nameof(Kinds))]
     public void Every_request_and_its_reply_survive_serialization(Type request, Type reply)
     {
         var sent = Sample.Of(request);
         var ask = Travel(new ToAgent.Ask(1, request.Name, JsonSerializer.SerializeToElement(sent, request, AgentJson.Options)));
-        AssertSame(RequestKinds.Read(ask).Request, sent);
+        AssertSame(RequestKinds.Read(ask), sent);
 
         var answer = Sample.Of(reply);
-        var arrived = JsonSerializer.SerializeToElement(answer, reply, AgentJson.Options).Deserialize(reply, AgentJson.Options);
+        var arrived = JsonSerializer.SerializeToElement(answer, AgentJson.Options).Deserialize(reply, AgentJson.Options);
         AssertSame(arrived, answer);
     }
 
@@ -38,6 +38,8 @@ public sealed class RequestKindTests
         if (!sent.Equals(arrived))
             Assert.That(arrived, Is.EqualTo(sent).UsingPropertiesComparer());
     }
+
+    private static Type ReplyOf(Type request) => request.IsGenericType ? request.GetGenericArguments()[0] : ReplyOf(request.BaseType!);
 
     private static ToAgent.Ask Travel(ToAgent.Ask ask) =>
         (ToAgent.Ask)JsonSerializer.Deserialize<ToAgent>(JsonSerializer.Serialize<ToAgent>(ask, AgentJson.Options), AgentJson.Options)!;

@@ -28,7 +28,7 @@ internal sealed class AgentPair : IAsyncDisposable
         var stream = new NetworkStream(far);
         var services = new KernelServices();
         var serving = new AgentServer(stream, stream, services).ServeAsync(terminate);
-        var kernel = await AgentKernel.OpenAsync(new NetworkStream(near), CancellationToken.None);
+        var kernel = await AgentKernel.OpenAsync(new NetworkStream(near), new NetworkStream(near), CancellationToken.None);
         return new AgentPair(near, far, serving, kernel) { Services = services };
     }
 

@@ -29,7 +29,8 @@ internal sealed class AgentProcess : IAsyncDisposable
         var process = Start(command);
         try
         {
-            return new AgentProcess(process, await AgentKernel.OpenAsync(new DuplexProcessStream(process), cancellation));
+            var kernel = await AgentKernel.OpenAsync(process.StandardOutput.BaseStream, process.StandardInput.BaseStream, cancellation);
+            return new AgentProcess(process, kernel);
         }
         catch
         {

@@ -128,7 +128,7 @@ internal sealed class HelperContainer : IKernel
         timeout.CancelAfter(StartTimeout);
         try
         {
-            return await AgentKernel.OpenAsync(agent, timeout.Token);
+            return await AgentKernel.OpenAsync(agent, agent, timeout.Token);
         }
         catch (KernelException ended)
         {

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 
@@ -10,25 +12,27 @@ internal sealed class AgentKernel : IKernel
     private static readonly TimeSpan CancelTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan UndoTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly Stream _stream;
+    private readonly Stream _from, _to;
     private readonly MessageWriter<ToAgent> _writer;
-    private readonly PendingRequests _asks = new();
-    private readonly TaskCompletionSource<FromAgent.Ready> _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ConcurrentDictionary<long, TaskCompletionSource<JsonElement>> _pending = [];
+    private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Task<FromAgent.Undone?> _listening;
+    private volatile string? _whyGone;
+    private long _lastId;
     private bool _isDisposed;
 
-    private AgentKernel(Stream stream)
+    private AgentKernel(Stream from, Stream to)
     {
-        _stream = stream;
-        _writer = new MessageWriter<ToAgent>(stream);
+        (_from, _to) = (from, to);
+        _writer = new MessageWriter<ToAgent>(to);
         _listening = ListenAsync();
     }
 
-    /// <summary>Connects to the agent at the other end of a duplex stream and returns when the agent is ready. Takes ownership of the stream.</summary>
+    /// <summary>Connects to an agent by its output and input, and returns when it is ready. Takes ownership of the streams.</summary>
     /// <exception cref="KernelException">There is no agent.</exception>
-    public static async Task<AgentKernel> OpenAsync(Stream stream, CancellationToken cancellation)
+    public static async Task<AgentKernel> OpenAsync(Stream from, Stream to, CancellationToken cancellation)
     {
-        var kernel = new AgentKernel(stream);
+        var kernel = new AgentKernel(from, to);
         try
         {
             await kernel._ready.Task.WaitAsync(cancellation);
@@ -36,7 +40,7 @@ internal sealed class AgentKernel : IKernel
         }
         catch (Exception)
         {
-            await stream.DisposeAsync();
+            await kernel.CloseAsync();
             throw;
         }
     }
@@ -46,15 +50,19 @@ internal sealed class AgentKernel : IKernel
     {
         cancellation.ThrowIfCancellationRequested();
         var name = request.GetType().Name;
-        var (id, answer) = _asks.Open();
+        var id = Interlocked.Increment(ref _lastId);
+        var answer = _pending[id] = new(TaskCreationOptions.RunContinuationsAsynchronously);
         try
         {
+            // Checked after the request is registered. So either this check sees the end of the stream, or that end sees the request.
+            if (_whyGone is { } why)
+                throw Gone(why);
             await SendAsync(new ToAgent.Ask(id, name, JsonSerializer.SerializeToElement(request, request.GetType(), AgentJson.Options)));
-            return (await AnswerOrCancelAsync(id, answer, cancellation)).Deserialize<TReply>(AgentJson.Options)!;
+            return (await AnswerOrCancelAsync(id, answer.Task, cancellation)).Deserialize<TReply>(AgentJson.Options)!;
         }
         finally
         {
-            _asks.Forget(id);
+            _pending.TryRemove(id, out _);
         }
     }
 
@@ -79,7 +87,7 @@ internal sealed class AgentKernel : IKernel
         }
         finally
         {
-            await _stream.DisposeAsync();
+            await CloseAsync();
         }
     }
 
@@ -116,16 +124,13 @@ internal sealed class AgentKernel : IKernel
         var why = "its stream ended";
         try
         {
-            using var reader = new StreamReader(_stream, Encoding.UTF8, leaveOpen: true);
+            using var reader = new StreamReader(_from, Encoding.UTF8, leaveOpen: true);
             while (await reader.ReadLineAsync() is { } line)
             {
                 var message = JsonSerializer.Deserialize<FromAgent>(line, AgentJson.Options) ?? throw new JsonException("it said null");
-                if (message is FromAgent.Ready ready)
-                    _ready.TrySetResult(ready);
-                else if (message is FromAgent.Undone undone)
+                if (message is FromAgent.Undone undone)
                     return undone;
-                else
-                    _asks.Settle(message);
+                Handle(message);
             }
         }
         catch (Exception broken)
@@ -135,74 +140,29 @@ internal sealed class AgentKernel : IKernel
         }
         finally
         {
-            _asks.Fail(Gone(why));
+            _whyGone = why;
+            foreach (var answer in _pending.Values)
+                answer.TrySetException(Gone(why));
             _ready.TrySetException(Gone(why));
         }
 
         return null;
     }
 
+    private void Handle(FromAgent message) => _ = message switch
+    {
+        FromAgent.Ready => _ready.TrySetResult(),
+        FromAgent.Reply reply => _pending.GetValueOrDefault(reply.Id)?.TrySetResult(reply.Value),
+        FromAgent.Refusal refusal => _pending.GetValueOrDefault(refusal.Id)?.TrySetException(new KernelException(refusal.Why)),
+        FromAgent.Canceled canceled => _pending.GetValueOrDefault(canceled.Id)?.TrySetCanceled(),
+        _ => throw new UnreachableException($"{message}"),
+    };
+
+    private async Task CloseAsync()
+    {
+        await _to.DisposeAsync();
+        await _from.DisposeAsync();
+    }
+
     private static KernelException Gone(string why) => new($"the agent is gone: {why}");
-}
-
-/// <summary>The requests that wait for a reply. Once the stream has ended, no more can be added.</summary>
-internal sealed class PendingRequests
-{
-    private readonly Lock _gate = new();
-    private readonly SortedDictionary<long, TaskCompletionSource<JsonElement>> _open = [];
-    private long _last;
-    private KernelException? _end;
-
-    /// <exception cref="KernelException">The stream has ended.</exception>
-    public (long Id, Task<JsonElement> Answer) Open()
-    {
-        lock (_gate)
-        {
-            if (_end is not null)
-                throw new KernelException(_end.Message, _end);
-            var answer = new TaskCompletionSource<JsonElement>(TaskCreationOptions.RunContinuationsAsynchronously);
-            _open[++_last] = answer;
-            return (_last, answer.Task);
-        }
-    }
-
-    public void Settle(FromAgent message)
-    {
-        switch (message)
-        {
-            case FromAgent.Reply reply:
-                Take(reply.Id)?.SetResult(reply.Value);
-                break;
-            case FromAgent.Refusal refusal:
-                Take(refusal.Id)?.SetException(new KernelException(refusal.Why));
-                break;
-            case FromAgent.Canceled canceled:
-                Take(canceled.Id)?.SetCanceled();
-                break;
-        }
-    }
-
-    /// <summary>Fails all open requests and all later ones.</summary>
-    public void Fail(KernelException end)
-    {
-        TaskCompletionSource<JsonElement>[] failed;
-        lock (_gate)
-        {
-            _end ??= end;
-            failed = [.. _open.Values];
-            _open.Clear();
-        }
-
-        foreach (var ask in failed)
-            ask.SetException(end);
-    }
-
-    /// <summary>Drops a request whose caller no longer waits.</summary>
-    public void Forget(long id) => Take(id);
-
-    private TaskCompletionSource<JsonElement>? Take(long id)
-    {
-        lock (_gate)
-            return _open.Remove(id, out var ask) ? ask : null;
-    }
 }

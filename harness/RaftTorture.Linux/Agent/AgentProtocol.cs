@@ -41,8 +41,7 @@ internal abstract record FromAgent
     }
 
     /// <summary>The first message: the agent accepts requests.</summary>
-    /// <param name="Pid">The agent's process id on its own machine.</param>
-    public sealed record Ready(int Pid) : FromAgent;
+    public sealed record Ready : FromAgent;
 
     public sealed record Reply(long Id, JsonElement Value) : FromAgent;
 

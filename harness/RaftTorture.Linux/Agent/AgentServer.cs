@@ -48,8 +48,7 @@ internal sealed class AgentServer(Stream input, Stream output, KernelServices se
     private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(5);
 
     private readonly MessageWriter<FromAgent> _writer = new(output);
-    private readonly ConcurrentDictionary<long, CancellationTokenSource> _open = [];
-    private readonly ConcurrentDictionary<long, Task> _running = [];
+    private readonly ConcurrentDictionary<long, (CancellationTokenSource Canceling, Task Running)> _open = [];
 
     /// <summary>How long the harness may send nothing before it counts as gone. A network can fail without ending the stream.</summary>
     public TimeSpan SilenceLimit { get; init; } = Timeout.InfiniteTimeSpan;
@@ -58,7 +57,7 @@ internal sealed class AgentServer(Stream input, Stream output, KernelServices se
     /// <returns>True if every change was undone.</returns>
     public async Task<bool> ServeAsync(CancellationToken cancellation)
     {
-        await SendAsync(new FromAgent.Ready(Environment.ProcessId));
+        await SendAsync(new FromAgent.Ready());
         await ListenAsync(cancellation);
         await CancelAllAsync();
         var problem = await UndoAsync();
@@ -78,8 +77,13 @@ internal sealed class AgentServer(Stream input, Stream output, KernelServices se
             // A read of standard input cannot be interrupted, so a pending one is abandoned.
             while (await reader.ReadLineAsync(CancellationToken.None).AsTask().WaitAsync(SilenceLimit, cancellation) is { } line)
             {
-                if (!Handle(JsonSerializer.Deserialize<ToAgent>(line, AgentJson.Options)!))
+                var message = JsonSerializer.Deserialize<ToAgent>(line, AgentJson.Options);
+                if (message is ToAgent.Ask ask)
+                    Begin(ask);
+                else if (message is not ToAgent.Cancel cancel)
                     return;
+                else if (_open.TryGetValue(cancel.Id, out var request))
+                    request.Canceling.Cancel();
             }
         }
         catch (Exception)
@@ -88,39 +92,13 @@ internal sealed class AgentServer(Stream input, Stream output, KernelServices se
         }
     }
 
-    /// <returns>False if this was the last message.</returns>
-    private bool Handle(ToAgent message)
-    {
-        switch (message)
-        {
-            case ToAgent.Ask ask:
-                Begin(ask);
-                return true;
-            case ToAgent.Cancel cancel:
-                if (_open.TryGetValue(cancel.Id, out var request))
-                    request.Cancel();
-                return true;
-            case ToAgent.End:
-                return false;
-            default:
-                throw new UnreachableException();
-        }
-    }
-
     private void Begin(ToAgent.Ask ask)
     {
         var canceling = new CancellationTokenSource();
-        _open[ask.Id] = canceling;
         // Runs on the thread pool, so that a blocking request does not delay reading the next one.
         var running = Task.Run(() => AnswerAsync(ask, canceling.Token));
-        _running[ask.Id] = running;
-        running.ContinueWith(_ => Forget(ask.Id), TaskScheduler.Default);
-    }
-
-    private void Forget(long id)
-    {
-        _running.TryRemove(id, out _);
-        _open.TryRemove(id, out _);
+        _open[ask.Id] = (canceling, running);
+        running.ContinueWith(ended => _open.TryRemove(ask.Id, out _), TaskScheduler.Default);
     }
 
     private async Task AnswerAsync(ToAgent.Ask ask, CancellationToken cancellation)
@@ -128,9 +106,8 @@ internal sealed class AgentServer(Stream input, Stream output, KernelServices se
         FromAgent answer;
         try
         {
-            var (kind, request) = RequestKinds.Read(ask);
-            var reply = await request.DoAsync(services, cancellation);
-            answer = new FromAgent.Reply(ask.Id, JsonSerializer.SerializeToElement(reply, kind.Reply, AgentJson.Options));
+            var reply = await RequestKinds.Read(ask).DoAsync(services, cancellation);
+            answer = new FromAgent.Reply(ask.Id, JsonSerializer.SerializeToElement(reply, AgentJson.Options));
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
@@ -147,8 +124,9 @@ internal sealed class AgentServer(Stream input, Stream output, KernelServices se
     private async Task CancelAllAsync()
     {
         foreach (var request in _open.Values)
-            await request.CancelAsync();
-        await Task.WhenAll(_running.Values).WaitAsync(ShutdownTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await request.Canceling.CancelAsync();
+        var running = _open.Values.Select(request => request.Running);
+        await Task.WhenAll(running).WaitAsync(ShutdownTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <returns>What could not be undone, or null.</returns>

@@ -59,10 +59,10 @@ internal sealed class SshHost : IKernel
         limit.CancelAfter(TimeSpan.FromSeconds(UploadSeconds));
         try
         {
-            var stream = new DuplexProcessStream(ssh);
-            await stream.WriteAsync(archive.Bytes, limit.Token);
-            var directories = await ReadDirectoriesAsync(stream, limit.Token);
-            var agent = await AgentKernel.OpenAsync(stream, limit.Token);
+            var (from, to) = (ssh.StandardOutput.BaseStream, ssh.StandardInput.BaseStream);
+            await to.WriteAsync(archive.Bytes, limit.Token);
+            var directories = await ReadDirectoriesAsync(from, limit.Token);
+            var agent = await AgentKernel.OpenAsync(from, to, limit.Token);
             return new SshHost(survey, directories[0], ssh, errors, agent) { IsShared = directories.Length > 1 };
         }
         catch (Exception failure)
