@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
@@ -14,6 +15,7 @@ internal sealed class NodeNetworks : IAsyncDisposable
     private readonly Dictionary<string, IPAddress> _addresses = [];
     private readonly List<SubstituteNetwork> _substitutes = [];
     private readonly List<string> _absent = [];
+    private readonly ConcurrentBag<Socket> _sockets = [];
 
     private NodeNetworks()
     {
@@ -37,7 +39,9 @@ internal sealed class NodeNetworks : IAsyncDisposable
     {
         for (var tries = 1; ; tries++)
         {
-            await using var networks = await FindAsync(nodes, cancellation);
+            await using var networks = new NodeNetworks();
+            foreach (var node in nodes)
+                await networks.AddAsync(node, cancellation);
             try
             {
                 return await useAsync(networks);
@@ -53,21 +57,15 @@ internal sealed class NodeNetworks : IAsyncDisposable
         }
     }
 
-    private static async Task<NodeNetworks> FindAsync(IEnumerable<ProbedNode> nodes, CancellationToken cancellation)
-    {
-        var networks = new NodeNetworks();
-        foreach (var node in nodes)
-            await networks.AddAsync(node, cancellation);
-        return networks;
-    }
-
-    /// <summary>Creates a socket in the network of a node, bound to its address.</summary>
+    /// <summary>Creates a socket in the network of a node, bound to its address. It is closed with these networks.</summary>
     /// <exception cref="KernelException">The network is gone.</exception>
     /// <exception cref="SocketException">The network does not have this address. It may belong to another process that reused the id of a dead one.</exception>
     public Socket Open(string node, SocketType type) => Bind(_paths[node], _addresses[node], type);
 
     public async ValueTask DisposeAsync()
     {
+        foreach (var socket in _sockets)
+            socket.Dispose();
         foreach (var substitute in _substitutes)
             await substitute.DisposeAsync();
     }
@@ -94,7 +92,7 @@ internal sealed class NodeNetworks : IAsyncDisposable
         return substitute.Path;
     }
 
-    private static bool Exists(string path, IPAddress address)
+    private bool Exists(string path, IPAddress address)
     {
         try
         {
@@ -107,18 +105,11 @@ internal sealed class NodeNetworks : IAsyncDisposable
         }
     }
 
-    private static Socket Bind(string path, IPAddress address, SocketType type) => NamespaceThread.Do(path, () =>
+    private Socket Bind(string path, IPAddress address, SocketType type)
     {
-        var socket = new Socket(AddressFamily.InterNetwork, type, ProtocolType.Unspecified);
-        try
-        {
-            socket.Bind(new IPEndPoint(address, 0));
-            return socket;
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    });
+        var socket = NamespaceThread.Do(path, () => new Socket(AddressFamily.InterNetwork, type, ProtocolType.Unspecified));
+        _sockets.Add(socket);
+        socket.Bind(new IPEndPoint(address, 0));
+        return socket;
+    }
 }

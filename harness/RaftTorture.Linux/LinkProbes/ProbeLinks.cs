@@ -10,6 +10,9 @@ namespace RaftTorture.Linux.LinkProbes;
 /// <remarks>Firewalls and queues cannot tell them from the nodes' own packets, so both are treated the same.</remarks>
 internal sealed record ProbeLinks(ImmutableArray<ProbedNode> Nodes, ImmutableArray<Link> Links, ProbeTrain Train) : KernelRequest<ProbeReport>
 {
+    private const int SocketLevel = 1, NoChecksum = 11;
+    private const int BufferBytes = 4 * 1024 * 1024;
+
     // Runs on a dedicated thread, because it waits for microseconds at a time.
     protected override Task<ProbeReport> PerformAsync(KernelServices services, CancellationToken cancellation) => NodeNetworks.UseAsync(
         [.. Nodes.Where(IsOfInterest)],
@@ -18,10 +21,17 @@ internal sealed record ProbeLinks(ImmutableArray<ProbedNode> Nodes, ImmutableArr
 
     private ProbeReport Send(NodeNetworks networks, CancellationToken cancellation)
     {
-        using var sockets = NodeSockets.Open(networks);
+        var sockets = new SortedDictionary<string, Socket>(StringComparer.Ordinal);
+        foreach (var node in networks.Local)
+        {
+            var socket = sockets[node] = networks.Open(node, SocketType.Dgram);
+            (socket.Blocking, socket.ReceiveBufferSize) = (false, BufferBytes);
+            socket.SetRawSocketOption(SocketLevel, NoChecksum, BitConverter.GetBytes(1));
+        }
+
         var echoes = Nodes.Where(node => node.EchoPort is not null)
             .ToDictionary(node => node.Node, node => new IPEndPoint(IPAddress.Parse(node.Address), node.EchoPort!.Value));
-        var run = new ProbeRun(sockets.All, echoes, Links, Train);
+        var run = new ProbeRun(sockets, echoes, Links, Train);
         run.Play(cancellation);
         return new ProbeReport(run.Seen, networks.Absent);
     }
@@ -64,48 +74,3 @@ internal sealed record ProbeReport(ImmutableArray<LinkSeen> Links, ImmutableArra
 
 /// <summary>The result of one link.</summary>
 internal sealed record LinkSeen(Link Link, Arrivals Arrivals);
-
-/// <summary>A UDP socket in the network of each node that has one.</summary>
-internal sealed class NodeSockets : IDisposable
-{
-    private const int SocketLevel = 1;
-    private const int NoChecksum = 11;
-    private const int BufferBytes = 4 * 1024 * 1024;
-
-    private readonly SortedDictionary<string, Socket> _sockets = new(StringComparer.Ordinal);
-
-    private NodeSockets()
-    {
-    }
-
-    public IReadOnlyDictionary<string, Socket> All => _sockets;
-
-    public static NodeSockets Open(NodeNetworks networks)
-    {
-        var sockets = new NodeSockets();
-        try
-        {
-            foreach (var node in networks.Local)
-                sockets.Add(node, networks.Open(node, SocketType.Dgram));
-            return sockets;
-        }
-        catch
-        {
-            sockets.Dispose();
-            throw;
-        }
-    }
-
-    public void Dispose()
-    {
-        foreach (var socket in _sockets.Values)
-            socket.Dispose();
-    }
-
-    private void Add(string node, Socket socket)
-    {
-        _sockets[node] = socket;
-        (socket.Blocking, socket.ReceiveBufferSize) = (false, BufferBytes);
-        socket.SetRawSocketOption(SocketLevel, NoChecksum, BitConverter.GetBytes(1));
-    }
-}
