@@ -16,8 +16,6 @@ namespace RaftTorture.Worlds;
 /// </remarks>
 internal interface IInjector
 {
-    FaultKind Kind { get; }
-
     /// <summary>Applies a fault or a heal. Confirmed only if a probe observed the effect, independently of the mechanism that caused it.</summary>
     /// <param name="fault">A fault or a heal of this family.</param>
     Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation);

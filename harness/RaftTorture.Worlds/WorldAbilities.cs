@@ -30,7 +30,7 @@ internal sealed class WorldAbilities(IReadOnlyDictionary<FaultKind, Ability> fou
             var kinds = NemesisCatalog.Kinds(plan).Append(FaultKind.Pause);
             return ProbeAsync(system, kernel, kinds, cancellation, ClockMethods.Parse(plan.ClockMethod), whyNoFaketime);
         });
-        return PlannedStrikes.NeedsDisks(plan) && await PowerCutAbility.ProbeAsync(kernel, cancellation) is { Works: false } missing
+        return PlannedStrikes.NeedsDisks(plan) && await kernel.AskAsync(new PowerCutAbility(), cancellation) is { Works: false } missing
             ? abilities.Except(FaultKind.Point, missing with
             {
                 Words = $"to cut the power at a point, {missing.Words}",

@@ -2,6 +2,11 @@ using System.Collections.Immutable;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Clocks;
 using RaftTorture.Linux.Clocks.Faketime;
+using RaftTorture.Linux.Disks;
+using RaftTorture.Linux.Firewall;
+using RaftTorture.Linux.Memory;
+using RaftTorture.Linux.Packets;
+using RaftTorture.Linux.Processes;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
@@ -24,21 +29,26 @@ internal static class WorldInjectors
     /// <summary>In the order of <see cref="FaultKind"/>.</summary>
     public static ImmutableArray<InjectorFamily> All { get; } =
     [
-        new(FaultKind.Partition, OfMachine(KernelPartitionInjector.ProbeAsync), context => new KernelPartitionInjector(context.Network)),
-        new(FaultKind.Packet, OfMachine(KernelPacketInjector.ProbeAsync), context => new KernelPacketInjector(context.Network)),
+        new(FaultKind.Partition, Trial(new TryFirewall()), context => new KernelPartitionInjector(context.Network)),
+        new(FaultKind.Packet, Trial(new TryPackets()), context => new KernelPacketInjector(context.Network)),
         new(FaultKind.Clock, (machine, cancellation) => machine.WhyNoFaketime is { } why
             ? ClockAbility.ProbeWithoutFaketimeAsync(
                 machine.Kernel, machine.ClockMethod, why,
                 $"{WorldCatalog.AdviceToOmit()}, or use --world netns, which falls back to libfaketime", cancellation)
             : ClockAbility.ProbeAsync(machine.Kernel, machine.ClockMethod, FaketimeLibrary.Installed, cancellation), CommonInjectors.Clock),
-        new(FaultKind.Cpu, OfMachine(CpuInjector.ProbeAsync), context => new CpuInjector(context.Kernel, context.Nodes, context.System, context.Starter)),
-        new(FaultKind.Memory, OfMachine(MemoryInjector.ProbeAsync), context => new MemoryInjector(context.Kernel, context.World, context.Nodes, context.Starter)),
-        new(FaultKind.Disk, OfMachine(DiskInjector.ProbeAsync), context => new DiskInjector(context.Kernel, context.Nodes, context.World.DiskOf, context.Starter)),
+        new(FaultKind.Cpu, Trial(new TryStopping()),
+            context => new CpuInjector(context.Kernel, context.Nodes, context.System, context.Starter)),
+        new(FaultKind.Memory, Trial(new TryLimitingMemory()),
+            context => new MemoryInjector(context.Kernel, context.World, context.Nodes, context.Starter)),
+        new(FaultKind.Disk, Trial(new PowerCutAbility()),
+            context => new DiskInjector(context.Kernel, context.Nodes, context.World.DiskOf, context.Starter)),
         new(FaultKind.Pause, Always(Signals), CommonInjectors.Pause),
         new(FaultKind.Kill, Always(Signals), CommonInjectors.Kill),
-        new(FaultKind.Power, OfMachine(PowerInjector.ProbeAsync), context => new PowerInjector(context.Kernel, context.Nodes, context.World.DiskOf, context.Starter)),
-        new(FaultKind.Point, OfMachine(SystemCallPointInjector.ProbeAsync), context => new SystemCallPointInjector(context)),
-        new(FaultKind.Restart, OfMachine(RestartInjector.ProbeAsync),
+        new(FaultKind.Power, Trial(new PowerCutAbility()),
+            context => new PowerInjector(context.Kernel, context.Nodes, context.World.DiskOf, context.Starter)),
+        new(FaultKind.Point, (machine, cancellation) => SystemCallPointInjector.ProbeAsync(machine.Kernel, cancellation),
+            context => new SystemCallPointInjector(context)),
+        new(FaultKind.Restart, Always(new(true, "SIGKILL or SIGTERM, and starts")),
             context => new RestartInjector(context.Kernel, context.Nodes, context.Starter, context.Shutdowns)),
         new(FaultKind.Corruption, IfDamageable, context => new CorruptionInjector(
             context.Kernel, context.Nodes, context.World.DiskOf, context.Starter, context.Replacement)
@@ -52,8 +62,8 @@ internal static class WorldInjectors
 
     private static Func<AbilityProbeContext, CancellationToken, Task<Ability>> Always(Ability ability) => (_, _) => Task.FromResult(ability);
 
-    private static Func<AbilityProbeContext, CancellationToken, Task<Ability>> OfMachine(Func<IKernel, CancellationToken, Task<Ability>> probe) =>
-        (machine, cancellation) => probe(machine.Kernel, cancellation);
+    private static Func<AbilityProbeContext, CancellationToken, Task<Ability>> Trial(KernelRequest<Ability> trial) =>
+        (machine, cancellation) => machine.Kernel.AskAsync(trial, cancellation);
 
     /// <summary>
     /// Checks whether corruption faults are available. A damaged reference node is replaced, which needs membership changes. Other systems

@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using System.Reflection;
 using RaftTorture.Docker.Helper;
 using RaftTorture.Linux;
+using RaftTorture.Linux.Agent;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
@@ -19,12 +19,10 @@ public sealed class HelperAbilityTests
     private HelperContainer _helper = null!;
 
     /// <summary>The ability probe of every fault family. They are found by reflection, so that a new one is tested automatically.</summary>
-    private static IEnumerable<TestCaseData> Probes => typeof(IKernel).Assembly.GetTypes()
-        .Select(type => type.GetMethod("ProbeAsync", BindingFlags.Static | BindingFlags.Public, [typeof(IKernel), typeof(CancellationToken)]))
-        .OfType<MethodInfo>()
-        .Where(method => method.ReturnType == typeof(Task<Ability>))
-        .OrderBy(method => method.DeclaringType!.Name, StringComparer.Ordinal)
-        .Select(method => new TestCaseData(method).SetArgDisplayNames(method.DeclaringType!.Name));
+    private static IEnumerable<TestCaseData> Probes => RequestKinds.All.Values
+        .Where(type => type.IsSubclassOf(typeof(KernelRequest<Ability>)))
+        .OrderBy(type => type.Name, StringComparer.Ordinal)
+        .Select(type => new TestCaseData(Activator.CreateInstance(type)).SetArgDisplayNames(type.Name));
 
     [OneTimeSetUp]
     public async Task Start()
@@ -47,10 +45,10 @@ public sealed class HelperAbilityTests
     }
 
     [TestCaseSource(nameof(Probes))]
-    public async Task The_agent_supports_every_fault_that_this_process_supports_as_root(MethodInfo probe)
+    public async Task The_agent_supports_every_fault_that_this_process_supports_as_root(object probe)
     {
-        var own = await (Task<Ability>)probe.Invoke(null, [_own, None])!;
-        var helpers = await (Task<Ability>)probe.Invoke(null, [_helper.Kernel, None])!;
+        var own = await _own.AskAsync((KernelRequest<Ability>)probe, None);
+        var helpers = await _helper.AskAsync((KernelRequest<Ability>)probe, None);
         Assert.That(helpers.Works || !own.Works, Is.True, $"by itself: {own.Words}; through the helper: {helpers.Words}");
     }
 }

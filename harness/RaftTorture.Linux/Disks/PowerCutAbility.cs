@@ -7,9 +7,6 @@ internal sealed record PowerCutAbility : KernelRequest<Ability>
 {
     private const long Bytes = 16L << 20;
 
-    public static Task<Ability> ProbeAsync(IKernel kernel, CancellationToken cancellation) =>
-        kernel.AskAsync(new PowerCutAbility(), cancellation);
-
     protected override async Task<Ability> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
         await using var kernel = new OwnKernel();

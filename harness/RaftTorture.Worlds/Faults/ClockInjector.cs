@@ -31,8 +31,6 @@ internal sealed class ClockInjector(
     private readonly Dictionary<string, ClockRange> _baselines = [];
     private readonly ClockKeeper _keeper = new(control);
 
-    public FaultKind Kind => FaultKind.Clock;
-
     /// <inheritdoc/>
     /// <exception cref="ArgumentException">The fault names an unknown node.</exception>
     public Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation) => fault switch

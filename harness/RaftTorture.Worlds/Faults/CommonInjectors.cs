@@ -14,7 +14,7 @@ internal static class CommonInjectors
         (node, cancellation) => context.System.ReadClockAsync(((IWorldNode)node).Endpoint, cancellation),
         (node, cancellation) => context.System.ReadMonotonicAsync(((IWorldNode)node).Endpoint, cancellation));
 
-    public static IInjector Pause(InjectorContext context) => new Family(FaultKind.Pause, (fault, cancellation) => fault switch
+    public static IInjector Pause(InjectorContext context) => new Family((fault, cancellation) => fault switch
     {
         Fault.Pause pause => PauseInjector.PauseAsync(context.Named(pause.Nodes), cancellation),
         Fault.Resume resume => PauseInjector.ResumeAsync(context.Named(resume.Nodes), cancellation),
@@ -24,7 +24,7 @@ internal static class CommonInjectors
     public static IInjector Kill(InjectorContext context)
     {
         var (kills, losses) = (new KillInjector(context.Starter), new NodeLossInjector(context.World));
-        return new Family(FaultKind.Kill, (fault, cancellation) => fault switch
+        return new Family((fault, cancellation) => fault switch
         {
             Fault.Kill kill => KillInjector.KillAsync(context.Named(kill.Nodes), cancellation),
             Fault.Shutdown shutdown =>
@@ -38,18 +38,11 @@ internal static class CommonInjectors
     public static IInjector Transfer(InjectorContext context)
     {
         var transfers = new TransferInjector(context.AnyNodes, context.MaxEffectDelay);
-        return new Family(FaultKind.Transfer, (fault, cancellation) => fault switch
-        {
-            Fault.Transfer transfer => transfers.TransferAsync(transfer, cancellation),
-            _ => throw new UnreachableException($"{fault}"),
-        });
+        return new Family((fault, cancellation) => transfers.TransferAsync((Fault.Transfer)fault, cancellation));
     }
 
-    public static IInjector Snapshot(InjectorContext context) => new Family(FaultKind.Snapshot, (fault, cancellation) => fault switch
-    {
-        Fault.TakeSnapshot snapshot => context.Snapshots.TakeAsync(context.Named(snapshot.Nodes), cancellation),
-        _ => throw new UnreachableException($"{fault}"),
-    });
+    public static IInjector Snapshot(InjectorContext context) =>
+        new Family((fault, cancellation) => context.Snapshots.TakeAsync(context.Named(((Fault.TakeSnapshot)fault).Nodes), cancellation));
 
     public static IInjector Membership(InjectorContext context) => new WorldMembershipInjector(context.Membership, context.Replacement, context.Nodes);
 
@@ -58,10 +51,8 @@ internal static class CommonInjectors
             ? new FaketimeClockControl(context.Kernel, node => context.World.FaketimeOf(node)!)
             : new VdsoClockControl(context.Kernel);
 
-    private sealed class Family(FaultKind kind, Func<Fault, CancellationToken, Task<FaultEffect>> apply) : IInjector
+    private sealed class Family(Func<Fault, CancellationToken, Task<FaultEffect>> apply) : IInjector
     {
-        public FaultKind Kind => kind;
-
         public Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation) => apply(fault, cancellation);
     }
 }

@@ -30,8 +30,6 @@ internal sealed class CorruptionInjector(
     /// <summary>Nodes whose disk may still contain the damage. A node that has not read the damaged part yet works normally.</summary>
     private readonly ConcurrentDictionary<string, DataDamage> _undetected = new(StringComparer.Ordinal);
 
-    public FaultKind Kind => FaultKind.Corruption;
-
     /// <summary>
     /// The <see cref="ISystem.DataFiles"/> of a system whose damaged files are never repaired; empty if damaged nodes are replaced.
     /// </summary>

@@ -24,10 +24,6 @@ internal sealed class CpuInjector(IKernel kernel, IReadOnlyDictionary<string, IW
 
     private readonly ConcurrentDictionary<string, int> _limits = new();
 
-    public FaultKind Kind => FaultKind.Cpu;
-
-    public static Task<Ability> ProbeAsync(IKernel kernel, CancellationToken cancellation) => kernel.AskAsync(new TryStopping(), cancellation);
-
     public Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation) => fault switch
     {
         Fault.StarveCpu { FromStart: true } slow => ToAll(slow.Nodes, node => StartSlowlyAsync(node, slow.Percent, cancellation)),

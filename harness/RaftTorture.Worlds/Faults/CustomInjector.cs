@@ -22,8 +22,6 @@ internal sealed class CustomInjector(ImmutableArray<CustomFault> faults, Func<st
     /// <summary>How long the probe is repeated.</summary>
     public TimeSpan ProbeTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    public FaultKind Kind => FaultKind.Custom;
-
     public async Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation)
     {
         var (name, nodes) = fault switch

@@ -19,10 +19,6 @@ internal sealed class DiskInjector(
 {
     private readonly DiskRepair _repair = new(kernel, diskOf, starter);
 
-    public FaultKind Kind => FaultKind.Disk;
-
-    public static Task<Ability> ProbeAsync(IKernel kernel, CancellationToken cancellation) => PowerCutAbility.ProbeAsync(kernel, cancellation);
-
     public Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation) => fault switch
     {
         Fault.BreakDisk broken => CombinedFaultEffect.OfAllAsync(Named(broken.Nodes), node => BreakAsync((IWorldNode)node, broken, cancellation)),

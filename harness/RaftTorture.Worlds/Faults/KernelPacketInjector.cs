@@ -23,10 +23,6 @@ internal sealed class KernelPacketInjector(KernelNetwork network) : IInjector
     /// <summary>A fault whose heal was not confirmed. The next heal must check it again.</summary>
     private Fault.Packet? _unconfirmedHeal;
 
-    public FaultKind Kind => FaultKind.Packet;
-
-    public static Task<Ability> ProbeAsync(IKernel kernel, CancellationToken cancellation) => kernel.AskAsync(new TryPackets(), cancellation);
-
     public Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation) => fault switch
     {
         Fault.Packet packet => ShapeAsync(packet, cancellation),

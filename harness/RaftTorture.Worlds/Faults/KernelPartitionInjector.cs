@@ -16,11 +16,6 @@ namespace RaftTorture.Worlds.Faults;
 /// </remarks>
 internal sealed class KernelPartitionInjector(KernelNetwork network) : IInjector
 {
-    public FaultKind Kind => FaultKind.Partition;
-
-    public static Task<Ability> ProbeAsync(IKernel kernel, CancellationToken cancellation) =>
-        kernel.AskAsync(new TryFirewall(), cancellation);
-
     public Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation) => fault switch
     {
         Fault.Partition partition => CutAsync(partition, cancellation),

@@ -213,8 +213,6 @@ internal sealed class WorldMembershipInjector(
     /// <summary>Nodes whose replacement was not confirmed. Such a node may be down, and its disk may or may not be empty.</summary>
     private readonly HashSet<string> _halfDone = new(StringComparer.Ordinal);
 
-    public FaultKind Kind => FaultKind.Membership;
-
     public Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation) => fault switch
     {
         Fault.Shrink shrink => membership.ShrinkAsync(nodes[shrink.Node], cancellation),

@@ -23,10 +23,6 @@ internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDict
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
-    public FaultKind Kind => FaultKind.Memory;
-
-    public static Task<Ability> ProbeAsync(IKernel kernel, CancellationToken cancellation) => kernel.AskAsync(new TryLimitingMemory(), cancellation);
-
     public Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation) => fault switch
     {
         Fault.SqueezeMemory squeeze => ToAll(squeeze.Nodes, node => SqueezeAsync(node, squeeze.Percent, cancellation)),

@@ -26,10 +26,6 @@ internal sealed class PowerInjector(
     private readonly KillInjector _starts = new(starter);
     private int _tornCuts;
 
-    public FaultKind Kind => FaultKind.Power;
-
-    public static Task<Ability> ProbeAsync(IKernel kernel, CancellationToken cancellation) => PowerCutAbility.ProbeAsync(kernel, cancellation);
-
     public Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation) => fault switch
     {
         Fault.CutPower cut => CutAsync([.. cut.Nodes.Select(id => nodes[id])], cut.Tail, cancellation),

@@ -13,12 +13,6 @@ internal sealed class RestartInjector(
     private readonly RepeatedRestarts _repeated = new(starter);
     private readonly RollingRestarts _rolling = new(kernel, starter, shutdowns);
 
-    public FaultKind Kind => FaultKind.Restart;
-
-    /// <summary>Always available, because it needs only signals and starts.</summary>
-    public static Task<Ability> ProbeAsync(IKernel kernel, CancellationToken cancellation) =>
-        Task.FromResult(new Ability(true, "SIGKILL or SIGTERM, and starts"));
-
     public Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation) => fault switch
     {
         Fault.RestartStorm storm => CombinedFaultEffect.OfAllAsync(Named(storm.Nodes), node => _repeated.RestartAsync(node, storm.Times, storm.GapMs, cancellation)),

@@ -38,8 +38,6 @@ internal sealed class SystemCallPointInjector(InjectorContext context) : IInject
     /// <summary>The result of a fault during the first start. It is kept for the nemesis, which begins later.</summary>
     private FaultEffect? _atStart;
 
-    public FaultKind Kind => FaultKind.Point;
-
     public static async Task<Ability> ProbeAsync(IKernel kernel, CancellationToken cancellation)
     {
         if (WatchedProgram.WhyMissing is { } why)

@@ -102,7 +102,7 @@ public sealed class MemoryInjectorTests
     public async Task The_probe_finds_that_memory_faults_are_available_and_leaves_no_cgroup()
     {
         await using var kernel = new OwnKernel();
-        var ability = await MemoryInjector.ProbeAsync(kernel, CancellationToken.None);
+        var ability = await kernel.AskAsync(new TryLimitingMemory(), CancellationToken.None);
         Assert.That(ability.Works, Is.True, ability.Words);
         Assert.That(MemoryHierarchy.Find() is { } hierarchy ? Directory.GetDirectories(hierarchy.Root, $"{MemoryGroup.Prefix}trial*") : ["none"], Is.Empty);
     }

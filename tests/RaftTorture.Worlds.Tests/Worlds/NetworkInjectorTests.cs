@@ -159,19 +159,23 @@ public sealed class NetworkInjectorTests
     /// <summary>Both injectors on one network.</summary>
     private sealed class Bench
     {
-        private readonly IInjector[] _injectors;
+        private readonly Dictionary<FaultKind, IInjector> _injectors;
 
         public Bench(BridgeNetwork network, IKernel kernel, LinkLatency latency = default)
         {
             Require.Programs("iptables", "iptables-restore");
             var nodes = network.Nodes.ToDictionary(node => node.Node, IWorldNode (node) => new NetworkedNode(node));
             Links = new KernelNetwork(kernel, nodes, PeerPort, seed: 1, latency);
-            _injectors = [new KernelPartitionInjector(Links), new KernelPacketInjector(Links)];
+            _injectors = new()
+            {
+                [FaultKind.Partition] = new KernelPartitionInjector(Links),
+                [FaultKind.Packet] = new KernelPacketInjector(Links),
+            };
         }
 
         public async Task<FaultEffect> ApplyAsync(Fault fault)
         {
-            var effect = await _injectors.Single(injector => injector.Kind == fault.Kind).ApplyAsync(fault, CancellationToken.None);
+            var effect = await _injectors[fault.Kind].ApplyAsync(fault, CancellationToken.None);
             TestContext.Out.WriteLine($"{fault.F} {fault.Description}: {effect.Confirmed}\n  {effect.Evidence}");
             return effect;
         }

@@ -23,8 +23,6 @@ internal sealed class PacketInjector(LocalNetwork network) : IInjector
     /// <summary>A fault whose heal was not confirmed. The next heal must check it again.</summary>
     private Fault.Packet? _unconfirmedHeal;
 
-    public FaultKind Kind => FaultKind.Packet;
-
     public Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation) => fault switch
     {
         Fault.Packet packet => SlowAsync(packet, cancellation),

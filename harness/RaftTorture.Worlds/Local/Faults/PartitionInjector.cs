@@ -19,8 +19,6 @@ internal sealed class PartitionInjector(LocalNetwork network, BrokenGreetings? g
     /// <summary>The maximum time of the fastest probe on an open link, in addition to that delay.</summary>
     private const int OpenMs = 40;
 
-    public FaultKind Kind => FaultKind.Partition;
-
     public Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation) => fault switch
     {
         Fault.Partition partition => CutAsync(partition, cancellation),
