@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Clocks.Faketime;
+using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Lockstep;
@@ -145,11 +146,18 @@ internal interface INodeDisk
     Task<string> OpenAsync(CancellationToken cancellation);
 
     /// <summary>Undoes the mount of <see cref="OpenAsync"/>, if there was one. Required before the node starts again.</summary>
-    Task CloseAsync(CancellationToken cancellation);
+    Task CloseAsync(CancellationToken cancellation) => Task.CompletedTask;
 
     /// <summary>Waits until the disk is mounted nowhere, so that the next mount replays the journal. The node must be stopped.</summary>
-    Task ReleaseAsync(CancellationToken cancellation);
+    Task ReleaseAsync(CancellationToken cancellation) => Task.CompletedTask;
 
     /// <summary>Erases the data, like a new disk. The node must be stopped.</summary>
     Task WipeAsync(CancellationToken cancellation);
+
+    async Task<FileCount> CountFilesAsync(IKernel kernel, CancellationToken cancellation)
+    {
+        var count = await kernel.AskAsync(new CountFiles(await OpenAsync(cancellation)), cancellation);
+        await CloseAsync(cancellation);
+        return count;
+    }
 }

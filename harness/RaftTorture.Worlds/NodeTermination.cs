@@ -23,16 +23,6 @@ internal static class NodeTermination
         return await process.IsOverWithinAsync(DeathPatience, cancellation);
     }
 
-    /// <summary>Marks a process as allowed to exit. If it is already gone, it exited by itself, which remains a finding.</summary>
-    /// <returns>False if the process is gone.</returns>
-    public static async Task<bool> TryExpectEndAsync(this INodeProcess process, IKernel kernel, CancellationToken cancellation)
-    {
-        if (!(await kernel.AskAsync(new LookAtProcess(process.Pid), cancellation)).IsAlive)
-            return false;
-        process.IsEndExpected = true;
-        return true;
-    }
-
     /// <summary>Waits for a process to exit. Returns false if it is still running after the timeout.</summary>
     public static async Task<bool> IsOverWithinAsync(this INodeProcess process, TimeSpan patience, CancellationToken cancellation)
     {

@@ -22,11 +22,6 @@ internal sealed class VolumeDisk(ContainerEngine engine, IKernel kernel, VolumeS
     /// <remarks>The helper container sees the engine's volumes at the engine's paths.</remarks>
     public Task<string> OpenAsync(CancellationToken cancellation) => Task.FromResult(_data);
 
-    public Task CloseAsync(CancellationToken cancellation) => Task.CompletedTask;
-
-    /// <summary>Nothing to do: a directory is not mounted.</summary>
-    public Task ReleaseAsync(CancellationToken cancellation) => Task.CompletedTask;
-
     public Task WipeAsync(CancellationToken cancellation) => kernel.AskAsync(new ClearDirectory(_data), cancellation);
 }
 

@@ -28,7 +28,9 @@ internal sealed class ClockInjector(
 
     private readonly Dictionary<string, INode> _nodes = nodes.ToDictionary(node => node.Id);
     private readonly ConcurrentDictionary<string, ClockFault> _inForce = [];
-    private readonly Dictionary<string, ClockRange> _baselines = [];
+
+    /// <summary>The last measured offset of each node. That of a node that was never measured counts as zero.</summary>
+    private readonly ConcurrentDictionary<string, ClockRange> _baselines = [];
     private readonly ClockKeeper _keeper = new(control);
 
     /// <inheritdoc/>
@@ -76,7 +78,7 @@ internal sealed class ClockInjector(
         var effect = await OnceServingAsync(
             process, () => new ClockCheck(ProbeOf(node), baseline).CheckAsync(wrong, cancellation), cancellation);
         if (fault is Fault.DriftClock { IsMonotonicToo: true } drift)
-            effect = Both(effect, await CheckMonotonicAsync(node, drift.Ppm, drift.Ppm, cancellation));
+            effect = CombinedFaultEffect.Join(effect, await CheckMonotonicAsync(node, drift.Ppm, drift.Ppm, cancellation));
         var why = effect.Confirmed ? null : await control.WhyNoEffectAsync(node.Id, process, cancellation);
         return (effect.Confirmed, effect.Evidence + (why is null ? "" : $"; {why}") + (fault == asked ? "" : $"; its monotonic clock is unaffected: {control.WhyNotMonotonic ?? "the node does not report it"}"));
     }
@@ -94,8 +96,6 @@ internal sealed class ClockInjector(
     private Task<FaultEffect> CheckMonotonicAsync(INode node, int ppm, int scalePpm, CancellationToken cancellation) =>
         new ClockCheck(MonotonicProbeOf(node), default).CheckRateAsync("monotonic clock", ppm, scalePpm, cancellation);
 
-    private static FaultEffect Both(FaultEffect one, FaultEffect other) => new(one.Confirmed && other.Confirmed, $"{one.Evidence}; {other.Evidence}");
-
     private async Task<(bool? IsSo, string Words)> ResetAsync(INode node, CancellationToken cancellation)
     {
         var lost = await _keeper.StopAsync(node.Id);
@@ -108,10 +108,10 @@ internal sealed class ClockInjector(
             return (false, $"its clock did not stay wrong during its start: {lost}");
         if (process.IsPaused)
             return (false, "its clock was corrected, but it is paused and does not report it");
-        var effect = await OnceServingAsync(
-            process, () => new ClockCheck(ProbeOf(node), BaselineOf(node)).CheckCorrectedAsync(wrong, cancellation), cancellation);
+        var check = new ClockCheck(ProbeOf(node), _baselines.GetValueOrDefault(node.Id));
+        var effect = await OnceServingAsync(process, () => check.CheckCorrectedAsync(wrong, cancellation), cancellation);
         if (wrong?.Fault is Fault.DriftClock { IsMonotonicToo: true } drift)
-            effect = Both(effect, await CheckMonotonicAsync(node, 0, drift.Ppm, cancellation));
+            effect = CombinedFaultEffect.Join(effect, await CheckMonotonicAsync(node, 0, drift.Ppm, cancellation));
         return (effect.Confirmed, effect.Evidence);
     }
 
@@ -147,21 +147,8 @@ internal sealed class ClockInjector(
     private async Task<ClockRange> BaselineAsync(INode node, CancellationToken cancellation)
     {
         if (!_inForce.ContainsKey(node.Id) && node.IsRunning && await ClockCheck.MeasureAsync(ProbeOf(node), cancellation) is { } seen)
-            Remember(node, seen);
-        return BaselineOf(node);
-    }
-
-    private void Remember(INode node, ClockRange seen)
-    {
-        lock (_baselines)
             _baselines[node.Id] = seen;
-    }
-
-    /// <summary>Returns the last measured offset, or zero if the node was never measured.</summary>
-    private ClockRange BaselineOf(INode node)
-    {
-        lock (_baselines)
-            return _baselines.GetValueOrDefault(node.Id);
+        return _baselines.GetValueOrDefault(node.Id);
     }
 
     private ClockProbe ProbeOf(INode node) => new(cancellation => readClockAsync(node, cancellation));

@@ -158,9 +158,7 @@ internal sealed class ClusterActivityDriver(InjectorContext context)
         _removed = nodes[^1];
         var removed = await _membership.ApplyAsync(context.IsRemovalForGood ? new Fault.Replace(_removed.Id) : new Fault.Shrink(_removed.Id), struck);
         await Task.Delay(LoadTime, struck); // The others keep committing, so that the removed node falls behind.
-        return await RestoreMembersAsync(struck) is { } added
-            ? new FaultEffect(removed.Confirmed && added.Confirmed, $"{removed.Evidence}; {added.Evidence}")
-            : removed;
+        return await RestoreMembersAsync(struck) is { } added ? CombinedFaultEffect.Join(removed, added) : removed;
     }
 
     private bool Takes(FaultKind kind) => context.System is IOperatedSystem { HasOperator: true } operated && operated.Takes(kind);

@@ -1,3 +1,4 @@
+using RaftTorture.Linux;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Worlds.Nodes;
 
@@ -22,14 +23,30 @@ internal static class CombinedFaultEffect
         where TNode : INode
     {
         var effects = await Task.WhenAll(nodes.Select(apply));
-        return new FaultEffect(
-            effects.Length > 0 && effects.All(effect => effect.Confirmed),
-            effects.Length > 0 ? string.Join("; ", effects.Select(effect => effect.Evidence)) : "no node was named")
+        return Join(effects) with
         {
             TookMs = effects.Max(effect => effect.TookMs),
             ExitsAtStart = [.. effects.SelectMany(effect => effect.ExitsAtStart)],
             Killed = [.. effects.SelectMany(effect => effect.Killed)],
             IsStillStarting = effects.Any(effect => effect.IsStillStarting),
         };
+    }
+
+    /// <summary>Joins the evidence of effects. Confirmed if there are some, and all are.</summary>
+    public static FaultEffect Join(params IReadOnlyList<FaultEffect> effects) => effects.Count == 0
+        ? new(false, "no node was named")
+        : new(effects.All(effect => effect.Confirmed), string.Join("; ", effects.Select(effect => effect.Evidence)));
+
+    /// <summary>Turns a failure of the kernel or of a start into an effect that is not confirmed.</summary>
+    public static async Task<FaultEffect> TryAsync(INode node, Func<Task<FaultEffect>> actAsync)
+    {
+        try
+        {
+            return await actAsync();
+        }
+        catch (Exception refused) when (refused is KernelException or ClusterException)
+        {
+            return new FaultEffect(false, $"{node.Id}: {refused.Message}");
+        }
     }
 }

@@ -50,7 +50,8 @@ internal sealed class CorruptionInjector(
         _damaged.UnionWith(corrupt.Nodes);
         var random = new SeededRandom(corrupt.Seed);
         return await CombinedFaultEffect.OfAllAsync(corrupt.Nodes.Select(id => nodes[id]), node =>
-            TryAsync(node, () => CorruptNodeAsync((IWorldNode)node, corrupt.Damage, (long)(random.Fork(node.Id).Bits() >> 1), cancellation)));
+            CombinedFaultEffect.TryAsync(
+                node, () => CorruptNodeAsync(node, corrupt.Damage, (long)(random.Fork(node.Id).Bits() >> 1), cancellation)));
     }
 
     private async Task<FaultEffect> CorruptNodeAsync(IWorldNode node, DataDamage damage, long seed, CancellationToken cancellation)
@@ -89,19 +90,12 @@ internal sealed class CorruptionInjector(
 
     private async Task<(bool IsDone, string Words)> WipeAsync(IWorldNode node, CancellationToken cancellation)
     {
-        var before = await CountAsync(node, cancellation);
-        await diskOf(node.Endpoint).WipeAsync(cancellation);
-        _undetected.TryRemove(node.Id, out _);
-        var after = await CountAsync(node, cancellation);
-        return (before.Files > 0 && after.Files == 0, $"it had {before.Files} files with {before.Bytes} bytes, and now has {after.Files}");
-    }
-
-    private async Task<FileCount> CountAsync(IWorldNode node, CancellationToken cancellation)
-    {
         var disk = diskOf(node.Endpoint);
-        var count = await kernel.For(node.Id).AskAsync(new CountFiles(await disk.OpenAsync(cancellation)), cancellation);
-        await disk.CloseAsync(cancellation);
-        return count;
+        var before = await disk.CountFilesAsync(kernel.For(node.Id), cancellation);
+        await disk.WipeAsync(cancellation);
+        _undetected.TryRemove(node.Id, out _);
+        var after = await disk.CountFilesAsync(kernel.For(node.Id), cancellation);
+        return (before.Files > 0 && after.Files == 0, $"it had {before.Files} files with {before.Bytes} bytes, and now has {after.Files}");
     }
 
     /// <summary>
@@ -134,7 +128,8 @@ internal sealed class CorruptionInjector(
         var seen = new List<FaultEffect>();
         foreach (var node in names.Select(name => nodes[name]))
         {
-            var effect = await TryAsync(node, () => Files.IsEmpty ? MendAsync(node, cancellation) : LeaveAsync(node, cancellation));
+            var effect = await CombinedFaultEffect.TryAsync(
+                node, () => Files.IsEmpty ? MendAsync(node, cancellation) : LeaveAsync(node, cancellation));
             if (effect.Confirmed)
                 Forget(node);
             seen.Add(effect);
@@ -175,17 +170,5 @@ internal sealed class CorruptionInjector(
             return await replacement.ReplaceAsync(node, cancellation);
         node.Process!.IsEndExpected = false;
         return itself;
-    }
-
-    private static async Task<FaultEffect> TryAsync(INode node, Func<Task<FaultEffect>> actAsync)
-    {
-        try
-        {
-            return await actAsync();
-        }
-        catch (Exception refused) when (refused is KernelException or ClusterException)
-        {
-            return new FaultEffect(false, $"{node.Id}: {refused.Message}");
-        }
     }
 }

@@ -121,8 +121,7 @@ internal sealed class CpuInjector(IKernel kernel, IReadOnlyDictionary<string, IW
 
     private async Task<FaultEffect> StartAgainAsync(IWorldNode node, CancellationToken cancellation)
     {
-        await starter.LaunchAsync(node, StartHow.Again, cancellation);
-        var took = await starter.BecomeReadyAsync(node, cancellation);
+        var took = await starter.StartAsync(node, StartHow.Again, cancellation);
         return new FaultEffect(true, $"{node.Id} was down; started without a CPU limit, ready after {took.TotalMilliseconds:0} ms");
     }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Disks;
+using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Systems;
@@ -54,9 +55,14 @@ internal sealed class DiskBreaker(IKernel kernel, Func<NodeEndpoint, INodeDisk> 
             before = await ProbeBaselineAsync(path, cancellation);
         if (before.LatencyMs is not { } normalMs)
             return new FaultEffect(false, $"{node.Id}: the disk did not work before the fault: {WordsOf(before)}");
-        // A correct node may exit after any disk fault except slowness, so such an exit is not a finding.
-        if (fault.Trouble is not DiskTrouble.Slow && !await process.TryExpectEndAsync(kernel, cancellation))
-            return new FaultEffect(false, $"{node.Id} (pid {process.Pid}) had exited before the fault");
+        if (fault.Trouble is not DiskTrouble.Slow)
+        {
+            // A correct node may exit after any other disk fault. One that is gone already exited by itself, which remains a finding.
+            if (!(await kernel.AskAsync(new LookAtProcess(process.Pid), cancellation)).IsAlive)
+                return new FaultEffect(false, $"{node.Id} (pid {process.Pid}) had exited before the fault");
+            process.IsEndExpected = true;
+        }
+
         var (isSeen, reading, applied) = (false, before, fault);
         var attempts = fault.Trouble is DiskTrouble.Slow ? DelaysMs(fault.DelayMs, normalMs)
             : Enumerable.Repeat(fault.DelayMs, fault.Trouble is DiskTrouble.Full ? FillAttempts : 1);

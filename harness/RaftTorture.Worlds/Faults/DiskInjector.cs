@@ -21,8 +21,8 @@ internal sealed class DiskInjector(
 
     public Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation) => fault switch
     {
-        Fault.BreakDisk broken => CombinedFaultEffect.OfAllAsync(Named(broken.Nodes), node => BreakAsync((IWorldNode)node, broken, cancellation)),
-        Fault.MendDisk mend => CombinedFaultEffect.OfAllAsync(Named(mend.Nodes), node => _repair.MendAsync((IWorldNode)node, cancellation)),
+        Fault.BreakDisk broken => CombinedFaultEffect.OfAllAsync(Named(broken.Nodes), node => BreakAsync(node, broken, cancellation)),
+        Fault.MendDisk mend => CombinedFaultEffect.OfAllAsync(Named(mend.Nodes), node => _repair.MendAsync(node, cancellation)),
         _ => throw new UnreachableException($"{fault}"),
     };
 
@@ -34,13 +34,7 @@ internal sealed class DiskInjector(
             return new FaultEffect(false, $"{node.Id}: its data have no file system of their own that could be broken");
         if (node.Process is not { IsAlive: true } process)
             return new FaultEffect(false, $"{node.Id} is down, so its disk is not in use");
-        try
-        {
-            return await new DiskBreaker(kernel.For(node.Id), diskOf).BreakAsync(node, process, broken, cancellation);
-        }
-        catch (KernelException refused)
-        {
-            return new FaultEffect(false, $"{node.Id}: {refused.Message}");
-        }
+        var breaker = new DiskBreaker(kernel.For(node.Id), diskOf);
+        return await CombinedFaultEffect.TryAsync(node, () => breaker.BreakAsync(node, process, broken, cancellation));
     }
 }

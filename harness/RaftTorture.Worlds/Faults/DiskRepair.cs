@@ -16,20 +16,13 @@ internal sealed class DiskRepair(IKernel kernel, Func<NodeEndpoint, INodeDisk> d
     /// <summary>The limit for a fast write. It is longer than a working disk takes on a busy machine.</summary>
     private const double MaxWriteMs = 1000;
 
-    public async Task<FaultEffect> MendAsync(IWorldNode node, CancellationToken cancellation)
+    public Task<FaultEffect> MendAsync(IWorldNode node, CancellationToken cancellation) => CombinedFaultEffect.TryAsync(node, async () =>
     {
-        try
-        {
-            if (!await TryRepairInPlaceAsync(node, cancellation))
-                await RemountAsync(node, cancellation);
-            return await KillInjector.CatchFailedStartAsync(
-                node, async () => await ConfirmAsync(node, await RestartIfEndedAsync(node, cancellation), cancellation));
-        }
-        catch (Exception refused) when (refused is KernelException or ClusterException)
-        {
-            return new FaultEffect(false, $"{node.Id}: {refused.Message}");
-        }
-    }
+        if (!await TryRepairInPlaceAsync(node, cancellation))
+            await RemountAsync(node, cancellation);
+        return await KillInjector.CatchFailedStartAsync(
+            node, async () => await ConfirmAsync(node, await RestartIfEndedAsync(node, cancellation), cancellation));
+    });
 
     /// <summary>
     /// Heals the disk while the node runs. Returns false for a failed file system, which needs a remount. It thaws the file system first,

@@ -94,12 +94,8 @@ internal sealed class KillInjector(
     private static async Task<FaultEffect?> SeeUpAsync(INode node, INodeProcess process, CancellationToken cancellation)
     {
         var state = process.IsPaused ? "paused" : await node.IsHealthyAsync(cancellation) ? "and answers" : null;
-        if (state is null)
-        {
-            if (await process.IsOverWithinAsync(ExitTimeout, cancellation))
-                return null;
-        }
-
+        if (state is null && await process.IsOverWithinAsync(ExitTimeout, cancellation))
+            return null;
         return new FaultEffect(state is not null, $"{node.Id} (pid {process.Pid}) was already up, {state ?? "but does not answer"}");
     }
 

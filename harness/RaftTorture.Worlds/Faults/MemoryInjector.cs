@@ -133,7 +133,9 @@ internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDict
         var words = "";
         if (node.Process is not { } squeezed || await LiftAsync(node, squeezed, cancellation) is not { } seen)
         {
-            words = $" was down (ended with code {(node.Process is { } dead ? await dead.Ended : 0)}), ready again after {await StartAsync(node, cancellation):0} ms,";
+            var code = node.Process is { } dead ? await dead.Ended : 0;
+            var took = await starter.StartAsync(node, StartHow.Again, cancellation);
+            words = $" was down (ended with code {code}), ready again after {took.TotalMilliseconds:0} ms,";
             seen = await kernel.For(node.Id).AskAsync(new LookAtMemory(node.Process!.Pid), cancellation);
         }
 
@@ -162,12 +164,6 @@ internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDict
                 throw;
             return null;
         }
-    }
-
-    private async Task<double> StartAsync(IWorldNode node, CancellationToken cancellation)
-    {
-        await starter.LaunchAsync(node, StartHow.Again, cancellation);
-        return (await starter.BecomeReadyAsync(node, cancellation)).TotalMilliseconds;
     }
 
     /// <param name="IsFinal">No lower limit needs to be tried: there was an effect, the node has exited, or no limit is in force at

@@ -25,19 +25,12 @@ internal sealed class NodeLossInjector(IWorld world)
     private async Task<FaultEffect> WipeAsync(IWorldNode node, CancellationToken cancellation)
     {
         var disk = world.DiskOf(node.Endpoint);
-        var before = await CountAsync();
+        var before = await disk.CountFilesAsync(world.Kernel.For(node.Id), cancellation);
         if (before.Bytes == 0 && !_hadData.Contains(node.Id))
             return new(false, "its disk has no data: make the node store its data in {data}, or set 'data' for an image");
         _hadData.Add(node.Id);
         await disk.WipeAsync(cancellation);
-        var after = await CountAsync();
+        var after = await disk.CountFilesAsync(world.Kernel.For(node.Id), cancellation);
         return new(after.Files == 0, $"its disk had {before.Bytes} bytes in {before.Files} files, and now has {after.Files} files");
-
-        async Task<FileCount> CountAsync()
-        {
-            var count = await world.Kernel.For(node.Id).AskAsync(new CountFiles(await disk.OpenAsync(cancellation)), cancellation);
-            await disk.CloseAsync(cancellation);
-            return count;
-        }
     }
 }

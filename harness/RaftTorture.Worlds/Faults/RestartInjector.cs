@@ -44,7 +44,8 @@ internal sealed class RepeatedRestarts(IStarter starter)
                 return survived;
             if (process is not null && await process.Ended is var code && (wasDown || code != process.KilledCode))
                 unexpected.Add($"; pid {process.Pid} ended with code {code} instead of by the kill");
-            pids.Add(await LaunchAsync(node, cancellation));
+            await starter.LaunchAsync(node, StartHow.Again, cancellation);
+            pids.Add(node.Process!.Pid);
             if (n < times - 1)
                 await Task.Delay(gapMs, cancellation);
         }
@@ -52,12 +53,6 @@ internal sealed class RepeatedRestarts(IStarter starter)
         var took = await starter.RecoverAsync(node, cancellation);
         var isSeen = times > 0 && pids.Distinct().Count() == pids.Count && pids.Count >= times && unexpected.Count == 0;
         return new FaultEffect(isSeen, $"{node.Id} ran as pid {string.Join(", ", pids)}, killed {times - unexpected.Count} times; ready {took.TotalMilliseconds:0} ms after the last start{string.Concat(unexpected)}");
-    }
-
-    private async Task<int> LaunchAsync(IWorldNode node, CancellationToken cancellation)
-    {
-        await starter.LaunchAsync(node, StartHow.Again, cancellation);
-        return node.Process?.Pid ?? throw new ClusterException($"{node.Id} was started but has no process");
     }
 }
 
@@ -75,9 +70,7 @@ internal sealed class RollingRestarts(IKernel kernel, IStarter starter, Shutdown
                 break; // A rolling upgrade stops at the first failure.
         }
 
-        return new FaultEffect(
-            seen.Count > 0 && seen.Count == nodes.Count && seen[^1].Confirmed,
-            seen.Count > 0 ? string.Join("; ", seen.Select(each => each.Evidence)) : "no node was named")
+        return CombinedFaultEffect.Join(seen) with
         {
             Killed = [.. seen.SelectMany(each => each.Killed)],
             IsStillStarting = seen.Exists(each => each.IsStillStarting),

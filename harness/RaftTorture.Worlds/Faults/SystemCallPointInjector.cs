@@ -143,9 +143,11 @@ internal sealed class SystemCallPointInjector(InjectorContext context) : IInject
 
         var effect = await _starts.StartAsync(stopped, cancellation);
         if (await _steps.RestoreMembersAsync(cancellation) is { } members)
-            effect = Both(effect, members);
+            effect = CombinedFaultEffect.Join(effect, members);
         ExpectEnd(nodes, isExpected: false);
-        return _later is { } strike && effect.Confirmed ? Both(effect, await CrashAllAsync(strike, cancellation)) : effect;
+        if (_later is not { } strike || !effect.Confirmed)
+            return effect;
+        return CombinedFaultEffect.Join(effect, await CrashAllAsync(strike, cancellation));
     }
 
     /// <summary>Crashes and restarts all nodes once more, after they have run for a moment with the state that they recovered.</summary>
@@ -157,10 +159,8 @@ internal sealed class SystemCallPointInjector(InjectorContext context) : IInject
         var crash = strike.NeedsDisks
             ? await _power.ApplyAsync(new Fault.CutPower([.. _crashedLater.Select(node => node.Id)], PowerTail.Lost), cancellation)
             : await KillInjector.KillAsync(_crashedLater, cancellation);
-        return Both(crash, await _starts.StartAsync(_crashedLater, cancellation));
+        return CombinedFaultEffect.Join(crash, await _starts.StartAsync(_crashedLater, cancellation));
     }
-
-    private static FaultEffect Both(FaultEffect first, FaultEffect second) => new(first.Confirmed && second.Confirmed, $"{first.Evidence}; {second.Evidence}");
 
     /// <summary>
     /// Restarts a node, which must succeed after any crash. An exit before it is ready is a finding, like an exit while it accepts
@@ -169,8 +169,7 @@ internal sealed class SystemCallPointInjector(InjectorContext context) : IInject
     private static async Task<TimeSpan> StartAsync(IStarter starter, IWorldNode node, CancellationToken cancellation)
     {
         await starter.LaunchAsync(node, StartHow.Again, cancellation);
-        node.Process!.HasServed = true;
-        return await starter.BecomeReadyAsync(node, cancellation);
+        return await starter.RecoverAsync(node, cancellation);
     }
 
     private static void ExpectEnd(IWorldNode[] nodes, bool isExpected)

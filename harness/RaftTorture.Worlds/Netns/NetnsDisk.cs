@@ -44,8 +44,6 @@ internal sealed class NetnsDisk(IKernel kernel, string directory, int sizeMib = 
         return DataDirectory;
     }
 
-    public Task CloseAsync(CancellationToken cancellation) => Task.CompletedTask;
-
     public Task ReleaseAsync(CancellationToken cancellation) =>
         kernel.AskAsync(new UnmountDisk(MountPoint) { RemovesTarget = true }, cancellation);
 
@@ -72,10 +70,6 @@ internal sealed class PlainDisk(string path) : INodeDisk
     public bool IsOwnFilesystem => false;
 
     public Task<string> OpenAsync(CancellationToken cancellation) => Task.FromResult(path);
-
-    public Task CloseAsync(CancellationToken cancellation) => Task.CompletedTask;
-
-    public Task ReleaseAsync(CancellationToken cancellation) => Task.CompletedTask;
 
     public Task WipeAsync(CancellationToken cancellation)
     {

@@ -265,9 +265,5 @@ internal sealed class HostDirectory(IKernel host, string path) : INodeDisk
         return path;
     }
 
-    public Task CloseAsync(CancellationToken cancellation) => Task.CompletedTask;
-
-    public Task ReleaseAsync(CancellationToken cancellation) => Task.CompletedTask;
-
     public Task WipeAsync(CancellationToken cancellation) => host.AskAsync(new ClearDirectory(path), cancellation);
 }

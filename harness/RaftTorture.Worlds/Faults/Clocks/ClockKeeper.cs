@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using RaftTorture.Linux;
 using RaftTorture.Worlds.Nodes;
@@ -19,7 +20,7 @@ internal sealed class ClockKeeper(IClockControl control) : IAsyncDisposable
     /// <summary>How long the exit of a process may take to be reported.</summary>
     private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(1);
 
-    private readonly Dictionary<string, (CancellationTokenSource End, Task<string?> Kept)> _watches = [];
+    private readonly ConcurrentDictionary<string, (CancellationTokenSource End, Task<string?> Kept)> _watches = [];
 
     /// <summary>Changes the clock, and keeps it wrong until the node is ready.</summary>
     /// <exception cref="KernelException">The clock cannot be changed.</exception>
@@ -29,28 +30,18 @@ internal sealed class ClockKeeper(IClockControl control) : IAsyncDisposable
         if (!await TrySkewAsync(node, process, wrong, cancellation))
             return;
         var end = new CancellationTokenSource();
-        lock (_watches)
-            _watches[node] = (end, WatchAsync(node, process, wrong, end.Token));
+        _watches[node] = (end, WatchAsync(node, process, wrong, end.Token));
     }
 
     /// <summary>Whether monitoring is over, because the node is ready, has exited, or its clock cannot be changed.</summary>
-    public bool IsOver(string node)
-    {
-        lock (_watches)
-            return !_watches.TryGetValue(node, out var watch) || watch.Kept.IsCompleted;
-    }
+    public bool IsOver(string node) => !_watches.TryGetValue(node, out var watch) || watch.Kept.IsCompleted;
 
     /// <summary>Ends the monitoring of a node.</summary>
     /// <returns>Why its clock could not be kept wrong, or null if it was.</returns>
     public async Task<string?> StopAsync(string node)
     {
-        (CancellationTokenSource End, Task<string?> Kept) watch;
-        lock (_watches)
-        {
-            if (!_watches.Remove(node, out watch))
-                return null;
-        }
-
+        if (!_watches.TryRemove(node, out var watch))
+            return null;
         await watch.End.CancelAsync();
         var why = await watch.Kept;
         watch.End.Dispose();
@@ -59,10 +50,7 @@ internal sealed class ClockKeeper(IClockControl control) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        string[] nodes;
-        lock (_watches)
-            nodes = [.. _watches.Keys];
-        foreach (var node in nodes)
+        foreach (var node in _watches.Keys)
             await StopAsync(node);
     }
 
