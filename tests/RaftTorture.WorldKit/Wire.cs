@@ -14,7 +14,7 @@ internal sealed class Wire : IAsyncDisposable
 {
     private readonly Socket _server = Listen();
 
-    public Wire() => Proxy = new LinkProxy(new Link("n1", "n2"), (IPEndPoint)_server.LocalEndPoint!, new SeededRandom(7));
+    public Wire() => Proxy = new LinkProxy(Sockets.Listen(), (IPEndPoint)_server.LocalEndPoint!, new SeededRandom(7));
 
     public LinkProxy Proxy { get; }
 

@@ -152,19 +152,11 @@ internal static class UsrMerge
     /// <summary>Adds a file at its own path, below a directory that becomes the root.</summary>
     public static void AddInPlace(this FileTree tree, string path, string root = "") => tree.AddFile(root + PlaceOf(path), path);
 
-    public static void AddUsrLinks(this FileTree tree)
+    /// <summary>Adds the parts of a root file system that belong to no program.</summary>
+    public static void AddBareRoot(this FileTree tree)
     {
         foreach (var link in Links)
             tree.AddLink(link, $"usr/{link}");
-    }
-}
-
-/// <summary>The parts of a root file system that belong to no program.</summary>
-internal static class BaseFilesystem
-{
-    public static void AddBareRoot(this FileTree tree)
-    {
-        tree.AddUsrLinks();
         tree.AddOpenDirectory("/tmp");
         tree.AddText("/etc/passwd", "root:x:0:0:root:/:/none\n");
         tree.AddText("/etc/group", "root:x:0:\n");

@@ -86,22 +86,18 @@ internal sealed class MaelstromNode : INode, IDisposable
     /// Starts a process, which does not know its node id yet. Messages on their way to the previous process are lost, because each process has its own mailbox.
     /// </summary>
     /// <exception cref="ClusterException">The operating system cannot start it.</exception>
+    /// <remarks>On Linux it is killed when the harness ends, however it ends. In its own session, Ctrl-C does not reach it.</remarks>
     public async Task<NodeProcess> LaunchAsync()
     {
-        try
-        {
-            var running = await _launcher.StartAsync(MaelstromProgram.StartOf(_options, _dataDirectory));
-            var mailbox = new Mailbox();
-            _network.Connect(Id, mailbox.Put);
-            _ = FeedAsync(mailbox, running.StandardInput);
-            var process = _process = new NodeProcess(running, _log, ListenAsync);
-            _ = process.Ended.ContinueWith(_ => mailbox.Close(), TaskScheduler.Default);
-            return process;
-        }
-        catch (Exception refused) when (refused is Win32Exception or IOException)
-        {
-            throw new ClusterException($"node {Id} cannot be started: {refused.Message}", refused);
-        }
+        string[] tie = OperatingSystem.IsLinux() ? ["setsid", "setpriv", "--pdeathsig", "KILL"] : [];
+        string[] command = [.. tie, _options.Program, .. _options.Arguments];
+        var running = await _launcher.StartAsync(Id, command, [new(DataVariable, _dataDirectory)]);
+        var mailbox = new Mailbox();
+        _network.Connect(Id, mailbox.Put);
+        _ = FeedAsync(mailbox, running.StandardInput);
+        var process = _process = new NodeProcess(running, _log, ListenAsync);
+        _ = process.Ended.ContinueWith(_ => mailbox.Close(), TaskScheduler.Default);
+        return process;
     }
 
     /// <summary>Sends <c>init</c> to a process, and then what the workload sends to every node. Waits for the replies.</summary>

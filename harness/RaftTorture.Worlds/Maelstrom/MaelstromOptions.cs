@@ -72,7 +72,7 @@ public sealed record MaelstromOptions
     };
 }
 
-/// <summary>Builds the command that starts a program. As with Maelstrom, its working directory is that of the harness.</summary>
+/// <summary>The program of the nodes. As with Maelstrom, its working directory is that of the harness.</summary>
 public static class MaelstromProgram
 {
     /// <summary>Finds a program by its path or by the name of a command.</summary>
@@ -81,19 +81,4 @@ public static class MaelstromProgram
         File.Exists(program) ? Path.GetFullPath(program)
         : Path.GetFileName(program) == program ? program
         : throw new ClusterException($"program {program} is missing: check --bin");
-
-    /// <remarks>On Linux the program is killed when the harness ends, however it ends. It has its own session, so that Ctrl-C does not reach it.</remarks>
-    internal static ProcessStartInfo StartOf(MaelstromOptions options, string dataDirectory)
-    {
-        string[] command = [options.Program, .. options.Arguments];
-        if (OperatingSystem.IsLinux())
-            command = ["setsid", "setpriv", "--pdeathsig", "KILL", .. command];
-        return new ProcessStartInfo(command[0], command[1..])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            Environment = { [MaelstromNode.DataVariable] = dataDirectory },
-        };
-    }
 }

@@ -86,7 +86,7 @@ internal sealed class NetnsWorld : IWorld
         foreach (var sentence in await KernelSweep.EndOfNetnsAsync(_kernel, cancellation))
             _notices.Enqueue(sentence);
         foreach (var node in _options.Nodes)
-            _disks[node] = _options.HasOwnDisks ? await MakeDiskAsync(node, cancellation) : MakeDirectory(DataOf(node));
+            _disks[node] = await MakeDiskAsync(node, cancellation);
         if (_options.Faketime is not null)
             await HideSharedMemoryAsync(cancellation);
         _launcher.Prepare(SetHostNames);
@@ -237,15 +237,11 @@ internal sealed class NetnsWorld : IWorld
 
     private async Task<INodeDisk> MakeDiskAsync(string node, CancellationToken cancellation)
     {
+        if (!_options.HasOwnDisks)
+            return new PlainDisk(Directory.CreateDirectory(DataOf(node)).FullName);
         var disk = new NetnsDisk(_kernel, DirectoryOf(node), _options.DiskSizeMib) { HasExt4Defaults = _options.HasExt4Defaults };
         await disk.MakeAsync(cancellation);
         return disk;
-    }
-
-    private static PlainDisk MakeDirectory(string path)
-    {
-        Directory.CreateDirectory(path);
-        return new PlainDisk(path);
     }
 
     /// <summary>

@@ -60,9 +60,6 @@ internal sealed class RunRegistry(string directory)
         !Directory.Exists(directory) || !PrivateDirectory.IsTrusted(directory) ? []
         : [.. Directory.GetFiles(directory, "*.json").Order().Select(Read).OfType<RegisteredRun>()];
 
-    /// <summary>Runs whose harness has died, with their node processes that are still running, if any.</summary>
-    public IReadOnlyList<RegisteredRun> Find() => [.. Dead().Select(StillRunning)];
-
     /// <summary>Kills the remaining processes of dead runs, and removes these runs and the diagnostic files of their processes.</summary>
     /// <returns>One sentence for each run that had remaining processes, or a warning that the registry cannot be trusted.</returns>
     public IReadOnlyList<string> End()
@@ -70,28 +67,22 @@ internal sealed class RunRegistry(string directory)
         if (!PrivateDirectory.IsTrusted(directory))
             return [$"{directory} is writable by others, so dead runs are neither found nor registered: remove it"];
         var sentences = new List<string>();
-        foreach (var dead in Dead())
+        foreach (var dead in Read().Where(run => !run.Harness.IsAlive))
         {
-            var run = StillRunning(dead);
-            foreach (var node in run.Nodes)
-                Signal.Kill.SendTo(node.Pid);
+            var pids = dead.Nodes.Where(node => node.IsAlive).Select(node => node.Pid).ToList();
+            foreach (var pid in pids)
+                Signal.Kill.SendTo(pid);
             foreach (var process in dead.Nodes.Append(dead.Harness))
                 process.RemoveDiagnosticFiles();
-            Unregister(run.RunId);
-            if (run.Nodes.Count > 0)
-                sentences.Add($"found {run.Nodes.Count} node processes of the dead run {run.RunId} ({Pids(run)}): ended");
+            Unregister(dead.RunId);
+            if (pids.Count > 0)
+                sentences.Add($"found {pids.Count} node processes of the dead run {dead.RunId} ({string.Join(", ", pids)}): ended");
         }
 
         return sentences;
     }
 
-    private RegisteredRun[] Dead() => [.. Read().Where(run => !run.Harness.IsAlive)];
-
-    private static RegisteredRun StillRunning(RegisteredRun run) => run with { Nodes = [.. run.Nodes.Where(node => node.IsAlive)] };
-
     private string PathOf(string runId) => Path.Combine(directory, $"{runId}.json");
-
-    private static string Pids(RegisteredRun run) => string.Join(", ", run.Nodes.Select(node => node.Pid));
 
     private static RegisteredRun? Read(string file)
     {

@@ -60,12 +60,7 @@ internal static class SshCommand
             : ["sh", "-c", "trap '' INT; exec \"$@\"", "sh", .. detach, ExternalProgram.Locate("ssh") ?? throw Missing(null)];
         try
         {
-            return Process.Start(new ProcessStartInfo(ssh[0], [.. ssh[1..], .. Arguments(plan, host, script)])
-            {
-                RedirectStandardInput = true,
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            })!;
+            return Process.Start(ExternalProgram.StartInfo([.. ssh, .. Arguments(plan, host, script)]))!;
         }
         catch (Win32Exception missing)
         {

@@ -56,7 +56,7 @@ public sealed class LeftoversTests
         await using var next = await World.StartAsync(options => options with { RunRegistry = In(directory) });
         Assert.That(next.Cluster.Notices, Has.One.Contains("found 3 node processes of the dead run"));
         await Eventually.IsTrue(() => !nodes.Any(node => node.IsAlive), "all leftovers are gone");
-        Assert.That(In(directory).Find(), Is.Empty);
+        Assert.That(In(directory).Read().Where(run => !run.Harness.IsAlive), Is.Empty);
     }
 
     [Test]
@@ -77,7 +77,7 @@ public sealed class LeftoversTests
         registry.Register("old", [ProcessIdentity.Own with { Started = "long ago" }]);
         var file = Directory.GetFiles(World.RegistryIn(directory.Path)).Single();
         File.WriteAllText(file, File.ReadAllText(file).Replace(ProcessIdentity.Own.Started, "long ago"));
-        Assert.That(registry.Find().Single().Nodes, Is.Empty);
+        Assert.That(registry.Read().Single(run => !run.Harness.IsAlive).Nodes.Where(node => node.IsAlive), Is.Empty);
         Assert.That(registry.End(), Is.Empty);
         Assert.That(Directory.Exists(World.RegistryIn(directory.Path)), Is.False);
     }

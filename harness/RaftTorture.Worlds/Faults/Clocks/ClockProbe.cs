@@ -55,8 +55,6 @@ internal readonly record struct ClockRange(double LowMs, double HighMs)
 
     public double MiddleMs => (LowMs + HighMs) / 2;
 
-    public static ClockRange Around(double ms, double roomMs) => new(ms - roomMs, ms + roomMs);
-
     public bool Meets(ClockRange other) => LowMs <= other.HighMs && other.LowMs <= HighMs;
 
     public ClockRange Shift(double ms) => new(LowMs + ms, HighMs + ms);

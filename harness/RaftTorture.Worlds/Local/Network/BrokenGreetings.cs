@@ -69,7 +69,7 @@ internal sealed class BrokenGreetings(IReadOnlyDictionary<string, IPEndPoint> pe
         {
             socket = Sockets.Create();
             await socket.ConnectAsync(node, cancellation);
-            await socket.SendAllAsync(Start.AsMemory(0, bytes), cancellation);
+            await socket.SendAsync(Start.AsMemory(0, bytes), cancellation);
             return socket;
         }
         catch (Exception gone) when (gone is SocketException or OperationCanceledException)

@@ -90,7 +90,7 @@ internal sealed class LinkProbe : IDisposable
 
     private async Task PassAsync(int bytes, CancellationToken cancellation)
     {
-        await _near.SendAllAsync(new byte[bytes], cancellation);
+        await _near.SendAsync(new byte[bytes], cancellation);
         _far ??= await _sink.AcceptAsync(cancellation);
         var buffer = new byte[bytes];
         for (var got = 0; got < bytes;)

@@ -3,19 +3,10 @@ using RaftTorture.Scenarios.Faults;
 namespace RaftTorture.Worlds.Local.Network;
 
 /// <summary>A set of probes, one on each link, that send concurrently.</summary>
-internal sealed class LinkProbes : IDisposable
+internal sealed class LinkProbes(LocalNetwork network, (Link Link, LinkProbe Probe)[] probes) : IDisposable
 {
     /// <summary>How long to wait for a fast delivery before a link counts as slow.</summary>
     private static readonly TimeSpan SeekTimeout = TimeSpan.FromSeconds(2);
-
-    private readonly LocalNetwork _network;
-    private readonly (Link Link, LinkProbe Probe)[] _probes;
-
-    private LinkProbes(LocalNetwork network, (Link, LinkProbe)[] probes)
-    {
-        _network = network;
-        _probes = probes;
-    }
 
     public static async Task<LinkProbes> OpenAsync(LocalNetwork network, IEnumerable<Link> links, CancellationToken cancellation)
     {
@@ -28,9 +19,9 @@ internal sealed class LinkProbes : IDisposable
     /// <param name="patienceMs">How long to wait in addition to the delay of the current packet fault, milliseconds.</param>
     /// <param name="cancellation">Cancels the wait.</param>
     public Task<ProbeResult[]> SendAsync(int bytes, int patienceMs, CancellationToken cancellation) =>
-        Task.WhenAll(_probes.Select(each =>
+        Task.WhenAll(probes.Select(each =>
         {
-            var shape = _network.ShapeOf(each.Link);
+            var shape = network.ShapeOf(each.Link);
             var patience = TimeSpan.FromMilliseconds(patienceMs + shape.SlowestMs + shape.LineMs(bytes));
             return each.Probe.SendAsync(bytes, patience, cancellation);
         }));
@@ -41,9 +32,9 @@ internal sealed class LinkProbes : IDisposable
     /// <param name="inARow">How many fast deliveries in a row are required.</param>
     /// <param name="cancellation">Cancels the wait.</param>
     public async Task<(ProbeResult Seen, bool IsFast)[]> SeekAsync(int bytes, double underMs, int inARow, CancellationToken cancellation) =>
-        await Task.WhenAll(_probes.Select(async each =>
+        await Task.WhenAll(probes.Select(async each =>
         {
-            var shape = _network.ShapeOf(each.Link);
+            var shape = network.ShapeOf(each.Link);
             var limitMs = underMs + shape.SlowestMs + shape.LineMs(bytes);
             var seen = await each.Probe.SeekAsync(bytes, limitMs, inARow, SeekTimeout, cancellation);
             return (seen, seen is ProbeResult.Delivered && seen.Ms < limitMs);
@@ -51,7 +42,7 @@ internal sealed class LinkProbes : IDisposable
 
     public void Dispose()
     {
-        foreach (var (_, probe) in _probes)
+        foreach (var (_, probe) in probes)
             probe.Dispose();
     }
 }

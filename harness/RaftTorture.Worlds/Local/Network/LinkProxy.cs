@@ -37,29 +37,17 @@ public sealed class LinkProxy : IAsyncDisposable
     private readonly Task _accepting;
     private int _accepted;
 
-    /// <param name="link">The link.</param>
-    /// <param name="target">The address on which the receiving node listens.</param>
-    /// <param name="random">The source of jitter. Its values repeat with the seed, but the timing of a real network does not.</param>
-    public LinkProxy(Link link, IPEndPoint target, SeededRandom random)
-        : this(link, Sockets.Listen(), target, random)
-    {
-    }
-
-    /// <param name="link">The link.</param>
     /// <param name="listener">A listening socket. The proxy disposes it.</param>
     /// <param name="target">The address on which the receiving node listens.</param>
-    /// <param name="random">The source of jitter.</param>
-    internal LinkProxy(Link link, Socket listener, IPEndPoint target, SeededRandom random)
+    /// <param name="random">The source of jitter. Its values repeat with the seed, but the timing of a real network does not.</param>
+    internal LinkProxy(Socket listener, IPEndPoint target, SeededRandom random)
     {
-        Link = link;
         _listener = listener;
         Address = _listener.LocalAddress;
         _target = target;
         _random = random;
         _accepting = AcceptAsync();
     }
-
-    public Link Link { get; }
 
     /// <summary>The address to which the sending node connects.</summary>
     public IPEndPoint Address { get; }

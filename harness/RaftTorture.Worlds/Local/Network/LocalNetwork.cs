@@ -26,7 +26,7 @@ internal sealed class LocalNetwork : IAsyncDisposable
         var listeners = Sockets.Listen(Links.Length);
         _proxies = Links.Zip(listeners).ToDictionary(
             each => each.First,
-            each => new LinkProxy(each.First, each.Second, peers[each.First.To], random.Fork(each.First.ToString())) { Messages = Messages });
+            each => new LinkProxy(each.Second, peers[each.First.To], random.Fork(each.First.ToString())) { Messages = Messages });
     }
 
     public ImmutableArray<Link> Links { get; }

@@ -86,7 +86,7 @@ internal sealed class Pump(Socket source, Socket destination, LinkDirectionState
             {
                 var slice = pipe.Shape.SliceOf(chunk.Length - sent);
                 await pipe.AdmitAsync(chunk, slice, cancellation);
-                await destination.SendAllAsync(chunk.Buffer.AsMemory(sent, slice), cancellation);
+                await destination.SendAsync(chunk.Buffer.AsMemory(sent, slice), cancellation);
                 counters.Delivered(slice);
                 frameCounter?.Read(chunk.Buffer.AsSpan(sent, slice));
                 sent += slice;

@@ -82,11 +82,5 @@ internal static class Sockets
 
             socket.Dispose();
         }
-
-        public async ValueTask SendAllAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellation)
-        {
-            while (!bytes.IsEmpty)
-                bytes = bytes[await socket.SendAsync(bytes, cancellation)..];
-        }
     }
 }

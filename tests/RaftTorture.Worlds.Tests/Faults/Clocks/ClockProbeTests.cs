@@ -12,7 +12,7 @@ public sealed class ClockProbeTests
 
         var reading = await probe.ReadAsync(Hang.Limit, CancellationToken.None).FirstAsync();
 
-        Assert.That(reading.Ahead.Meets(ClockRange.Around(0, roomMs: 1)), Is.True, $"{reading.Ahead}");
+        Assert.That(reading.Ahead.Meets(new ClockRange(-1, 1)), Is.True, $"{reading.Ahead}");
     }
 
     /// <summary>Stalls its caller just after it has read the wall clock.</summary>
