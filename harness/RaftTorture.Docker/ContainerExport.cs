@@ -54,8 +54,7 @@ internal sealed class ContainerExport(ContainerEngine engine, SystemInfoResponse
             }
             finally
             {
-                var created = await DockerLeftovers.AllOfAsync(engine, export._labels, CancellationToken.None);
-                await DockerLeftovers.RemoveAsync(engine, created, CancellationToken.None);
+                await DockerLeftovers.RemoveAsync(engine, export._labels);
             }
         }
         catch (Exception refused) when (refused.IsOfEngine())

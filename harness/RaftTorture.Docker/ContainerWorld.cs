@@ -217,8 +217,7 @@ internal abstract class ContainerWorld(ContainerEngine engine, IKernel kernel, R
     }
 
     /// <summary>Copies the nodes' files to the run directory, after the nodes have exited.</summary>
-    protected virtual Task SaveFilesAsync() =>
-        options.BringsData ? Task.WhenAll(_disks.Keys.Where(_processes.ContainsKey).Select(SaveDataAsync)) : Task.CompletedTask;
+    protected virtual Task SaveFilesAsync() => Task.WhenAll(_disks.Keys.Where(_processes.ContainsKey).Select(SaveDataAsync));
 
     private async Task SaveDataAsync(string node)
     {
@@ -261,10 +260,7 @@ internal abstract class ContainerWorld(ContainerEngine engine, IKernel kernel, R
         finally
         {
             using (engine)
-            {
-                var all = await DockerLeftovers.AllOfAsync(engine, labels, CancellationToken.None);
-                await DockerLeftovers.RemoveAsync(engine, all, CancellationToken.None);
-            }
+                await DockerLeftovers.RemoveAsync(engine, labels);
         }
     }
 }

@@ -34,9 +34,6 @@ internal record ContainerWorldOptions
 
     /// <summary>Notices for the user that are known already.</summary>
     public IReadOnlyList<string> Notices { get; init; } = [];
-
-    /// <summary>Whether to copy the nodes' data to the run directory at the end.</summary>
-    public bool BringsData { get; init; } = true;
 }
 
 /// <summary>The options of a cluster whose containers the harness creates.</summary>

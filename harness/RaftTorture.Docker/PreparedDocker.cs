@@ -32,41 +32,34 @@ public sealed class PreparedDocker : IAsyncDisposable
     /// <param name="template">Describes the containers of the nodes; null for the image of the system.</param>
     /// <exception cref="ClusterException">No engine can be used. The message is one line that says what to do.</exception>
     /// <exception cref="PlanException">The system does not support the plan.</exception>
-    public static Task<PreparedWorld> OpenAsync(
+    public static async Task<PreparedWorld> OpenAsync(
         Plan plan, SystemFactory? system, NodeProgramOptions nodes, ContainerBuilder? template, CancellationToken cancellation)
     {
         if (system is null)
         {
             // A missing program is reported before the engine is asked for anything.
-            var located = nodes with
+            nodes = nodes with
             {
                 Binary = nodes.Image is null ? nodes.Located : null,
                 OtherBinary = nodes.OtherImage is null ? nodes.OtherLocated : null,
             };
-            return OpenAsync(plan, (engine, labels) => ClusterImages.FindAsync(engine, located, labels, cancellation), cancellation);
         }
 
-        return OpenAsync(
-            plan,
-            (engine, labels) => template is null
-                ? ClusterImages.FindAsync(engine, plan, system, cancellation)
-                : ClusterImages.FindAsync(engine, template, system, labels, cancellation),
-            cancellation);
-    }
-
-    private static async Task<PreparedWorld> OpenAsync(
-        Plan plan, Func<ContainerEngine, RunLabels, Task<ClusterImages>> findImagesAsync, CancellationToken cancellation)
-    {
         try
         {
             var engine = await ContainerEngine.ConnectAsync(cancellation);
+            var labels = RunLabels.Create();
             try
             {
-                return await OpenAsync(plan, engine, findImagesAsync, cancellation);
+                var images = await FindImagesAsync(engine, labels);
+                var helper = await HelperContainer.StartAsync(engine, new HelperSpec($"{labels.Prefix}-helper", labels.All), cancellation);
+                return await ProbeAsync(plan, engine, labels, images, helper, cancellation);
             }
             catch
             {
-                engine.Dispose();
+                // After a cancellation, the engine may still have created what was requested.
+                using (engine)
+                    await DockerLeftovers.RemoveAsync(engine, labels);
                 throw;
             }
         }
@@ -74,6 +67,11 @@ public sealed class PreparedDocker : IAsyncDisposable
         {
             throw new ClusterException(refused.InOneLine(), refused);
         }
+
+        Task<ClusterImages> FindImagesAsync(ContainerEngine engine, RunLabels labels) =>
+            system is null ? ClusterImages.FindAsync(engine, nodes, labels, cancellation)
+            : template is null ? ClusterImages.FindAsync(engine, plan, system, cancellation)
+            : ClusterImages.FindAsync(engine, template, system, labels, cancellation);
     }
 
     public async ValueTask DisposeAsync()
@@ -83,24 +81,6 @@ public sealed class PreparedDocker : IAsyncDisposable
         _isTaken = true;
         using (_engine)
             await _helper.DisposeAsync();
-    }
-
-    private static async Task<PreparedWorld> OpenAsync(
-        Plan plan, ContainerEngine engine, Func<ContainerEngine, RunLabels, Task<ClusterImages>> findImagesAsync, CancellationToken cancellation)
-    {
-        var labels = RunLabels.Create();
-        try
-        {
-            var programs = await findImagesAsync(engine, labels);
-            var helper = await HelperContainer.StartAsync(engine, new HelperSpec($"{labels.Prefix}-helper", labels.All), cancellation);
-            return await ProbeAsync(plan, engine, labels, programs, helper, cancellation);
-        }
-        catch
-        {
-            // After a cancellation, the engine may still have created what was requested.
-            await DockerLeftovers.RemoveAsync(engine, await DockerLeftovers.AllOfAsync(engine, labels, CancellationToken.None), CancellationToken.None);
-            throw;
-        }
     }
 
     private static async Task<PreparedWorld> ProbeAsync(

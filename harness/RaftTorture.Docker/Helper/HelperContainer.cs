@@ -49,7 +49,15 @@ internal sealed class HelperContainer : IKernel
         {
             var mountpoint = (await engine.Api.Volumes.InspectAsync(spec.Volume, cancellation)).Mountpoint;
             var volumes = mountpoint.Split($"/{spec.Volume}/") is [var directory, _] ? directory : null;
-            return await StartAsync(engine, spec with { Volumes = volumes }, image.Name, command, cancellation);
+            spec = spec with { Volumes = volumes };
+            try
+            {
+                return await StartAsync(engine, spec, image.Name, command, withOptional: true, cancellation);
+            }
+            catch (DockerApiException refused) when (IsOfRights(refused))
+            {
+                return await StartAsync(engine, spec, image.Name, command, withOptional: false, cancellation);
+            }
         }
         catch
         {
@@ -85,19 +93,6 @@ internal sealed class HelperContainer : IKernel
             throw new ClusterException(
                 $"the engine at {engine.Endpoint.OriginalString} is rootless, which the docker world does not support: "
                 + "point DOCKER_HOST at an engine that runs as root, or use --world netns if the nodes need no image");
-        }
-    }
-
-    private static async Task<HelperContainer> StartAsync(
-        ContainerEngine engine, HelperSpec spec, string image, IReadOnlyList<string> command, CancellationToken cancellation)
-    {
-        try
-        {
-            return await StartAsync(engine, spec, image, command, withOptional: true, cancellation);
-        }
-        catch (DockerApiException refused) when (IsOfRights(refused))
-        {
-            return await StartAsync(engine, spec, image, command, withOptional: false, cancellation);
         }
     }
 

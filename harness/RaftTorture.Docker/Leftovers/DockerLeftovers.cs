@@ -20,21 +20,6 @@ internal sealed class DockerLeftovers(ContainerEngine engine)
     /// <summary>Runs before the containers of a killed run are removed, to clean up outside of containers, such as loop devices.</summary>
     public Func<DeadRun, CancellationToken, Task> AlsoUndo { get; init; } = (_, _) => Task.CompletedTask;
 
-    /// <summary>Cleans the engine that the environment names.</summary>
-    /// <returns>A sentence for each killed run, or one that says why the engine could not be searched.</returns>
-    public static async Task<IReadOnlyList<string>> CleanAsync(CancellationToken cancellation)
-    {
-        try
-        {
-            using var engine = await ContainerEngine.ConnectAsync(cancellation);
-            return await new DockerLeftovers(engine).EndAsync(cancellation);
-        }
-        catch (Exception failure) when (failure.IsOfEngine())
-        {
-            return [$"could not search for containers: {failure.InOneLine()}"];
-        }
-    }
-
     /// <summary>Runs whose harness was killed, ordered by id.</summary>
     public async Task<IReadOnlyList<DeadRun>> FindAsync(CancellationToken cancellation)
     {
@@ -73,32 +58,23 @@ internal sealed class DockerLeftovers(ContainerEngine engine)
     /// <exception cref="EngineException">Something could not be removed. The message is about the first such thing.</exception>
     internal static async Task RemoveAsync(ContainerEngine engine, DeadRun run, CancellationToken cancellation)
     {
-        Exception?[] stuck =
-        [
-            .. await Task.WhenAll(run.Containers.Select(each => TryAsync(engine.RemoveContainerAsync(each, cancellation)))),
-            .. await Task.WhenAll(
-                [
-                    TryAsync(RemoveImagesAsync(engine, run.RunId, cancellation)),
-                    .. run.Networks.Select(each => TryAsync(engine.RemoveNetworkAsync(each, cancellation))),
-                    .. run.Volumes.Select(each => TryAsync(engine.RemoveVolumeAsync(each, cancellation))),
-                ]),
-        ];
-        if (stuck.OfType<Exception>().FirstOrDefault() is { } first)
-            throw new EngineException(first.InOneLine(), first);
-    }
-
-    private static async Task<Exception?> TryAsync(Task removal)
-    {
+        var containers = Task.WhenAll(run.Containers.Select(each => engine.RemoveContainerAsync(each, cancellation)));
+        await containers.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var networks = run.Networks.Select(each => engine.RemoveNetworkAsync(each, cancellation));
+        var volumes = run.Volumes.Select(each => engine.RemoveVolumeAsync(each, cancellation));
         try
         {
-            await removal;
-            return null;
+            await Task.WhenAll([containers, RemoveImagesAsync(engine, run.RunId, cancellation), .. networks, .. volumes]);
         }
         catch (Exception stuck) when (stuck.IsOfEngine())
         {
-            return stuck;
+            throw new EngineException(stuck.InOneLine(), stuck);
         }
     }
+
+    /// <summary>Removes everything of a run of this harness. It cannot be canceled.</summary>
+    internal static async Task RemoveAsync(ContainerEngine engine, RunLabels run) =>
+        await RemoveAsync(engine, await AllOfAsync(engine, run, CancellationToken.None), CancellationToken.None);
 
     /// <summary>Everything that one run has in the engine, whether or not its harness still runs.</summary>
     internal static async Task<DeadRun> AllOfAsync(ContainerEngine engine, RunLabels run, CancellationToken cancellation)

@@ -19,43 +19,30 @@ internal static class RemovalExtensions
     /// <summary>Kills a container if it runs, removes it with its anonymous volumes, and waits until it is gone.</summary>
     /// <exception cref="DockerApiException">Something else still uses it.</exception>
     public static Task RemoveContainerAsync(this ContainerEngine engine, string container, CancellationToken cancellation) => UntilGoneAsync(
-        async () =>
-        {
-            await engine.Api.Containers.RemoveContainerAsync(container, new ContainerRemoveParameters { Force = true, RemoveVolumes = true }, cancellation);
-            await engine.Api.Containers.InspectContainerAsync(container, cancellation);
-            return false;
-        },
+        () => engine.Api.Containers.RemoveContainerAsync(container, new() { Force = true, RemoveVolumes = true }, cancellation),
+        () => engine.Api.Containers.InspectContainerAsync(container, cancellation),
         cancellation);
 
     /// <inheritdoc cref="RemoveContainerAsync" path="/exception"/>
-    public static Task RemoveNetworkAsync(this ContainerEngine engine, string network, CancellationToken cancellation) => UntilGoneAsync(
-        async () =>
-        {
-            await engine.Api.Networks.DeleteNetworkAsync(network, cancellation);
-            return true;
-        },
-        cancellation);
+    public static Task RemoveNetworkAsync(this ContainerEngine engine, string network, CancellationToken cancellation) =>
+        UntilGoneAsync(() => engine.Api.Networks.DeleteNetworkAsync(network, cancellation), inspectAsync: null, cancellation);
 
     /// <summary>Removes a volume. The engine refuses while a container has it, even a stopped one.</summary>
     /// <inheritdoc cref="RemoveContainerAsync" path="/exception"/>
-    public static Task RemoveVolumeAsync(this ContainerEngine engine, string volume, CancellationToken cancellation) => UntilGoneAsync(
-        async () =>
-        {
-            await engine.Api.Volumes.RemoveAsync(volume, force: null, cancellation);
-            return true;
-        },
-        cancellation);
+    public static Task RemoveVolumeAsync(this ContainerEngine engine, string volume, CancellationToken cancellation) =>
+        UntilGoneAsync(() => engine.Api.Volumes.RemoveAsync(volume, force: null, cancellation), inspectAsync: null, cancellation);
 
-    /// <param name="removeAsync">Requests the removal. Returns false if it may not be complete yet.</param>
-    /// <param name="cancellation">Cancels the call.</param>
-    private static async Task UntilGoneAsync(Func<Task<bool>> removeAsync, CancellationToken cancellation)
+    /// <param name="inspectAsync">Fails once the resource is gone; null if a removal is complete when it returns.</param>
+    private static async Task UntilGoneAsync(Func<Task> removeAsync, Func<Task>? inspectAsync, CancellationToken cancellation)
     {
         for (var start = Stopwatch.GetTimestamp(); ;)
         {
             try
             {
-                if (await removeAsync())
+                await removeAsync();
+                if (inspectAsync is null)
                     return;
+                await inspectAsync();
             }
             catch (DockerApiException gone) when (gone.StatusCode == HttpStatusCode.NotFound)
             {
