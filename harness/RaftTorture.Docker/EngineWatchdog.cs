@@ -77,33 +77,14 @@ internal sealed class EngineWatchdog(Uri endpoint, TimeSpan timeout)
 /// <summary>The body of an engine's answer, whose reads end when the engine stops answering.</summary>
 /// <param name="original">The original content. It is disposed with this stream.</param>
 /// <param name="limit">The timeout of each read; null for none.</param>
-internal sealed class WatchedBody(HttpContent original, Stream body, EngineWatchdog watchdog, TimeSpan? limit) : Stream
+internal sealed class WatchedBody(HttpContent original, Stream body, EngineWatchdog watchdog, TimeSpan? limit) : EngineStream
 {
-    public override bool CanRead => true;
-
     public override bool CanWrite => false;
-
-    public override bool CanSeek => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         new(watchdog.WatchAsync(token => body.ReadAsync(buffer, token).AsTask(), limit, cancellationToken));
 
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-    public override int Read(byte[] buffer, int offset, int count) => ReadAsync(buffer, offset, count).GetAwaiter().GetResult();
-
     public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Flush() => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {
@@ -115,4 +96,31 @@ internal sealed class WatchedBody(HttpContent original, Stream body, EngineWatch
 
         base.Dispose(disposing);
     }
+}
+
+/// <summary>An unbuffered stream from the engine. It cannot seek, and a subclass implements the asynchronous read.</summary>
+internal abstract class EngineStream : Stream
+{
+    public override bool CanRead => true;
+
+    public override bool CanSeek => false;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+
+    public abstract override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default);
+
+    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+
+    public override int Read(byte[] buffer, int offset, int count) => ReadAsync(buffer, offset, count).GetAwaiter().GetResult();
+
+    public override void Flush()
+    {
+    }
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
 }

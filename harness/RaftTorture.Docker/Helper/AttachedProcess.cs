@@ -5,7 +5,7 @@ namespace RaftTorture.Docker.Helper;
 
 /// <summary>The main process of a container as a stream. Writes go to its standard input, reads return its standard output.</summary>
 /// <remarks>The library's <see cref="MultiplexedStream"/> is not a <see cref="Stream"/>. Disposal closes the connection and does not end the process.</remarks>
-internal sealed class AttachedProcess(MultiplexedStream connection, EngineWatchdog watchdog) : Stream
+internal sealed class AttachedProcess(MultiplexedStream connection, EngineWatchdog watchdog) : EngineStream
 {
     private const int ErrorsKept = 4000;
 
@@ -23,15 +23,7 @@ internal sealed class AttachedProcess(MultiplexedStream connection, EngineWatchd
         }
     }
 
-    public override bool CanRead => true;
-
     public override bool CanWrite => true;
-
-    public override bool CanSeek => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -53,24 +45,10 @@ internal sealed class AttachedProcess(MultiplexedStream connection, EngineWatchd
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
         await connection.WriteAsync(buffer.ToArray(), 0, buffer.Length, cancellationToken);
 
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
     public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
-    public override int Read(byte[] buffer, int offset, int count) => ReadAsync(buffer, offset, count).GetAwaiter().GetResult();
-
     public override void Write(byte[] buffer, int offset, int count) => WriteAsync(buffer, offset, count).GetAwaiter().GetResult();
-
-    public override void Flush()
-    {
-        // Writes are not buffered.
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {
