@@ -16,9 +16,7 @@ using RaftTorture.Worlds;
 namespace RaftTorture.Docker;
 
 /// <summary>The nodes' images, and the system in them.</summary>
-/// <param name="Image">The image of the nodes.</param>
 /// <param name="Other">The second version, or null.</param>
-/// <param name="System">The system to test.</param>
 /// <param name="Notices">Messages for the user about the images.</param>
 internal sealed record ClusterImages(string Image, NodeProgram? Other, SystemFactory System, IReadOnlyList<string> Notices)
 {

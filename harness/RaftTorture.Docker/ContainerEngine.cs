@@ -42,7 +42,6 @@ internal sealed class ContainerEngine : IDockerEndpointAuthenticationConfigurati
     /// <summary>The engine's versions and architecture.</summary>
     public VersionResponse About { get; }
 
-    /// <summary>The API version in use.</summary>
     public Version Version { get; }
 
     public Uri Endpoint { get; }
@@ -74,9 +73,7 @@ internal sealed class ContainerEngine : IDockerEndpointAuthenticationConfigurati
     public static Task<ContainerEngine> ConnectAsync(CancellationToken cancellation) =>
         ConnectAsync(EngineEndpoint.OfEnvironment(), EngineTransport.CertificatesOfEnvironment, cancellation);
 
-    /// <param name="endpoint">Where it listens.</param>
     /// <param name="certificates">See <see cref="EngineTransport"/>.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     /// <param name="timeout">See <see cref="EngineWatchdog"/>; null for the default.</param>
     /// <inheritdoc cref="ConnectAsync(CancellationToken)" path="/exception"/>
     public static async Task<ContainerEngine> ConnectAsync(

@@ -8,7 +8,6 @@ namespace RaftTorture.Docker;
 /// <summary>The options of a cluster in containers, whether the harness or Compose creates them.</summary>
 internal record ContainerWorldOptions
 {
-    /// <summary>The names of the nodes.</summary>
     public ImmutableArray<string> Nodes { get; init; } = ["n1", "n2", "n3", "n4", "n5"];
 
     /// <summary>Receives each node's data at the end, in <c>nodes/ID/data</c>.</summary>
@@ -26,7 +25,6 @@ internal record ContainerWorldOptions
     /// <summary>The directory for disk images, on the engine's machine; null for plain volumes.</summary>
     public string? DiskImages { get; init; }
 
-    /// <summary>The size of each disk.</summary>
     public long DiskBytes { get; init; } = 512L << 20;
 
     /// <summary>Whether IP rules must see the packets between nodes, as partitions, packet faults and latency need.</summary>

@@ -7,7 +7,6 @@ using Docker.DotNet.Handler.Abstractions;
 namespace RaftTorture.Docker;
 
 /// <summary>Adds TLS with client certificates, time limits and clear error messages to the requests of both Docker libraries.</summary>
-/// <param name="endpoint">The engine's address.</param>
 /// <param name="certificates">The directory of <c>ca.pem</c>, <c>cert.pem</c> and <c>key.pem</c>; null for plain HTTP.</param>
 /// <remarks>
 /// The libraries' own certificate check accepts every server that the CA has signed, whatever its name. Their errors are nested exceptions

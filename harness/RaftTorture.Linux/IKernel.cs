@@ -9,7 +9,6 @@ namespace RaftTorture.Linux;
 /// <remarks>Requests are values, so that they can be sent to the agent. Disposal undoes all changes that are still in force.</remarks>
 internal interface IKernel : IAsyncDisposable
 {
-    /// <summary>Performs a request.</summary>
     /// <exception cref="KernelException">The request cannot be performed. The message gives the reason in one line.</exception>
     Task<TReply> AskAsync<TReply>(KernelRequest<TReply> request, CancellationToken cancellation)
         where TReply : notnull;

@@ -17,7 +17,6 @@ namespace RaftTorture.Worlds;
 internal interface IInjector
 {
     /// <summary>Applies a fault or a heal. Confirmed only if a probe observed the effect, independently of the mechanism that caused it.</summary>
-    /// <param name="fault">A fault or a heal of this family.</param>
     Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation);
 }
 
@@ -29,10 +28,6 @@ internal interface IFaultReapplier
 }
 
 /// <summary>What injectors are created from.</summary>
-/// <param name="World">The prepared world.</param>
-/// <param name="Nodes">The nodes, by name.</param>
-/// <param name="Starter">Starts nodes.</param>
-/// <param name="SeededRandom">The source of randomness for faults.</param>
 internal sealed record InjectorContext(IWorld World, ISystem System, IReadOnlyDictionary<string, IWorldNode> Nodes, IStarter Starter, SeededRandom SeededRandom)
 {
     /// <summary>The latency of every link between nodes.</summary>

@@ -50,9 +50,6 @@ internal interface IWorld : IAsyncDisposable
     Task PrepareAsync(CancellationToken cancellation);
 
     /// <summary>Starts a node. Returns when its process runs, whether or not it is ready.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="launch">Its command line.</param>
-    /// <param name="log">Receives its output.</param>
     /// <param name="isOtherVersion">Whether to use the second image or binary, in runs with two versions.</param>
     /// <exception cref="ClusterException">The node cannot be started.</exception>
     Task<IWorldProcess> LaunchAsync(NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation);
@@ -76,7 +73,6 @@ internal interface IWorld : IAsyncDisposable
     /// <inheritdoc cref="ICluster.AddressChanges"/>
     int AddressChanges => 0;
 
-    /// <summary>The disk of a node.</summary>
     INodeDisk DiskOf(NodeEndpoint node);
 
     /// <summary>Limits the memory of a running node; null removes the limit.</summary>

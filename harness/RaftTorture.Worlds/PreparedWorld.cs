@@ -9,7 +9,6 @@ namespace RaftTorture.Worlds;
 /// <remarks>The cluster takes over whatever the world has started. Without a cluster, disposal removes it.</remarks>
 /// <param name="Node">The program or image under test, as the report names it.</param>
 /// <param name="WhyUnsupported">See <see cref="ICluster.WhyUnsupported"/>.</param>
-/// <param name="Create">Creates the cluster.</param>
 public sealed record PreparedWorld(string Node, Func<FaultKind, string?> WhyUnsupported, CreateCluster Create) : IAsyncDisposable
 {
     /// <summary>A resource that is disposed with this world; null if there is none.</summary>

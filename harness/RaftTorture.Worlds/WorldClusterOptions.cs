@@ -35,7 +35,6 @@ internal sealed record WorldClusterOptions
     /// <inheritdoc cref="Systems.SystemFactory.DiskSizeMib"/>
     public int DiskSizeMib { get; init; } = Systems.SystemFactory.DefaultDiskSizeMib;
 
-    /// <summary>The available faults.</summary>
     public required WorldAbilities Abilities { get; init; }
 
     /// <summary>
@@ -74,7 +73,6 @@ internal sealed record WorldClusterOptions
     /// <summary>Faults besides those that the system has itself.</summary>
     public ImmutableArray<CustomFault> Faults { get; init; } = [];
 
-    /// <summary>Seed for faults.</summary>
     public long Seed { get; init; }
 
     /// <summary>The time limit for a node to become ready, and for the cluster to elect a leader. Null uses the system's value.</summary>

@@ -91,8 +91,6 @@ internal static class WorldInjectors
 internal sealed record InjectorFamily(FaultKind Kind, Func<AbilityProbeContext, CancellationToken, Task<Ability>> ProbeAsync, Func<InjectorContext, IInjector> Create);
 
 /// <summary>The context for testing fault families, before any node is started.</summary>
-/// <param name="System">The system under test.</param>
 /// <param name="Kernel">The kernel of the machine on which the nodes will run.</param>
-/// <param name="ClockMethod">The method for clock faults.</param>
 /// <param name="WhyNoFaketime">Why the world cannot start nodes with libfaketime; null if it can.</param>
 internal sealed record AbilityProbeContext(ISystem System, IKernel Kernel, ClockMethod ClockMethod, string? WhyNoFaketime);

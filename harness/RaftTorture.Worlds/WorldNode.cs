@@ -27,7 +27,6 @@ internal sealed class WorldNode : IWorldNode, IDisposable
     private volatile IWorldProcess? _lastAnswering, _lastSilent, _leaving;
 
     /// <param name="all">The initial members of the cluster, including this node.</param>
-    /// <param name="logDirectory">The directory for its log.</param>
     public WorldNode(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all, ISystem system, IKernel kernel, string logDirectory)
     {
         (Endpoint, _all, _system, _kernel) = (endpoint, all, system, kernel);

@@ -9,11 +9,8 @@ namespace RaftTorture.Docker.Disks;
 /// A node's own file system on a loop device. The engine mounts it while a container with the volume runs.
 /// Between two containers the kernel services mount it when it is opened.
 /// </summary>
-/// <param name="engine">The engine.</param>
 /// <param name="kernel">The engine's machine.</param>
-/// <param name="volume">The volume.</param>
 /// <param name="place">The mount point, and the beginning of the image's file name.</param>
-/// <param name="bytes">Its size.</param>
 internal sealed class LoopVolumeDisk(ContainerEngine engine, IKernel kernel, VolumeSpec volume, string place, long bytes) : INodeVolume
 {
     private LoopDisk? _disk;

@@ -44,6 +44,5 @@ internal sealed record DataLayout(string MountPoint, string Subdirectory = "")
     /// <summary>The default layout. The data is in a subdirectory, because faults keep their own files in the root of the disk.</summary>
     public static readonly DataLayout Default = new("/var/lib/raft", "/data");
 
-    /// <summary>The data directory of the node.</summary>
     public string Path => MountPoint + Subdirectory;
 }

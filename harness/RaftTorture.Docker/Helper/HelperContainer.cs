@@ -31,7 +31,6 @@ internal sealed class HelperContainer : IKernel
     /// <summary>The engine's machine, until disposal.</summary>
     public IKernel Kernel => _kernel;
 
-    /// <summary>A notice for the user, or null.</summary>
     public string? Notice { get; }
 
     public Task<TReply> AskAsync<TReply>(KernelRequest<TReply> request, CancellationToken cancellation)

@@ -27,9 +27,6 @@ internal static class HelperImage
         """;
 
     /// <summary>Builds the image, unless the engine has it already.</summary>
-    /// <param name="builder">Builds images.</param>
-    /// <param name="harness">The harness, which contains the agent.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="ClusterException">Tools are missing. The message has the command that installs them.</exception>
     public static async Task<(BuiltImage Image, IReadOnlyList<string> Command)> EnsureAsync(ImageBuilder builder, Application harness, CancellationToken cancellation)
     {

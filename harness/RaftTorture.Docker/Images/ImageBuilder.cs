@@ -41,9 +41,7 @@ internal sealed class ImageBuilder(ContainerEngine engine)
     /// <summary>Imports a file system as an image with one layer.</summary>
     /// <param name="kind">Such as <c>dotnet</c>.</param>
     /// <param name="tag">Identifies the content.</param>
-    /// <param name="root">The file system.</param>
     /// <param name="changes">Instructions of a Dockerfile.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     public async Task<BuiltImage> ImportAsync(string kind, string tag, FileTree root, ImmutableArray<string> changes, CancellationToken cancellation)
     {
         if (await FindAsync(kind, tag, cancellation) is { } known)
@@ -61,8 +59,6 @@ internal sealed class ImageBuilder(ContainerEngine engine)
     /// <param name="kind">Such as <c>node</c>.</param>
     /// <param name="onto">The base image.</param>
     /// <param name="dockerfile">Has an argument <c>BASE_IMAGE</c>.</param>
-    /// <param name="context">The build context.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     public async Task<BuiltImage> BuildAsync(string kind, BuiltImage onto, string dockerfile, FileTree context, CancellationToken cancellation)
     {
         context.AddText(DockerfileName, dockerfile);
@@ -95,5 +91,4 @@ internal sealed class ImageBuilder(ContainerEngine engine)
 /// <summary>An image on the engine.</summary>
 /// <param name="Name">With its tag.</param>
 /// <param name="Id">The engine's id.</param>
-/// <param name="IsNew">Whether it was built just now.</param>
 internal sealed record BuiltImage(string Name, string Id, bool IsNew);

@@ -9,7 +9,6 @@ public static class ImagePreparation
     /// <summary>Builds the images that are missing, and prints the name of each.</summary>
     /// <param name="nodeBinary">The node's assembly or executable.</param>
     /// <param name="output">Gets a line for each image.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="ClusterException">An image cannot be built. The message says what to do.</exception>
     public static async Task MakeAsync(string nodeBinary, TextWriter output, CancellationToken cancellation)
     {

@@ -15,10 +15,8 @@ internal static partial class InstalledSystem
     private static readonly ImmutableArray<string> Settings = [$"ENV PATH={SearchPath}"];
 
     /// <summary>Builds the image, unless the engine has it already.</summary>
-    /// <param name="builder">Builds images.</param>
     /// <param name="system">The system, which names the other files that it needs.</param>
     /// <param name="program">The first word of the node's command line.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="ClusterException">A part of the system is not installed.</exception>
     public static async Task<BuiltImage> EnsureAsync(ImageBuilder builder, ISystem system, string program, CancellationToken cancellation)
     {

@@ -5,18 +5,13 @@ using RaftTorture.Worlds.Files;
 
 namespace RaftTorture.Docker.Images;
 
-/// <summary>The image of a node.</summary>
-/// <param name="Image">The image.</param>
 /// <param name="Entrypoint">The command that starts a node, without its arguments.</param>
-/// <param name="Notice">A notice for the user.</param>
 internal sealed record NodeImage(BuiltImage Image, ImmutableArray<string> Entrypoint, string Notice)
 {
     private const string Place = "/app";
 
     /// <summary>Builds it from a node's program and its files, with <c>docker/Dockerfile</c>.</summary>
-    /// <param name="builder">Builds images.</param>
     /// <param name="binary">The path of the node's assembly or executable.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="ClusterException">The program or a base image is missing.</exception>
     public static async Task<NodeImage> EnsureAsync(ImageBuilder builder, string binary, CancellationToken cancellation)
     {

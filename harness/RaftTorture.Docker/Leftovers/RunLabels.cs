@@ -51,7 +51,6 @@ internal sealed record RunLabels(string RunId, HarnessIdentity Harness)
 
 /// <summary>Identifies the harness process that created a resource, so that a later harness can tell whether it still runs.</summary>
 /// <param name="Machine">The boot id and the PID namespace, in which process ids are valid.</param>
-/// <param name="Process">The harness.</param>
 internal sealed record HarnessIdentity(string Machine, ProcessIdentity Process)
 {
     private const char Separator = ':';

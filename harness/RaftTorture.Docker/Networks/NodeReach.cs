@@ -25,13 +25,10 @@ internal abstract record NodeReach
     /// <param name="Host">The address of the engine's machine. The ports are published on no other, because nodes have no TLS.</param>
     internal sealed record Published(string Host) : NodeReach
     {
-        /// <summary>The notice for the user.</summary>
         public string Notice => $"the nodes are reached by ports that the engine publishes on {Host}: their own addresses cannot be reached from here";
     }
 
-    /// <param name="engine">The engine's address.</param>
     /// <param name="kernel">The engine's machine.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     public static async Task<NodeReach> FindAsync(Uri engine, IKernel kernel, CancellationToken cancellation) =>
         await kernel.AskAsync(new WhichNetwork(), cancellation) == NetworkIdentity.Own()
             ? new Direct()
@@ -50,7 +47,6 @@ internal abstract record NodeReach
     /// <param name="kernel">The kernel of the engine's machine.</param>
     /// <param name="nodes">How many nodes there are.</param>
     /// <param name="ports">The ports that each node serves.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     /// <exception cref="KernelException">Not enough ports are free.</exception>
     public async Task<IReadOnlyList<PublishedPorts?>> ReserveAsync(IKernel kernel, int nodes, ImmutableArray<int> ports, CancellationToken cancellation)
     {

@@ -33,10 +33,8 @@ internal sealed class ContainerProcess : IWorldProcess
     private readonly NodeLog _log;
     private readonly MultiplexedStream? _output;
 
-    /// <param name="engine">The engine.</param>
     /// <param name="container">The id of the started container.</param>
     /// <param name="pid">Its main process on the engine's machine; 0 if that has exited.</param>
-    /// <param name="log">Gets its output.</param>
     /// <param name="forgotten">When cancelled, it completes <see cref="Ended"/> even if the container still runs.</param>
     /// <param name="output">Its output since the start, which this disposes; null to read the engine's log.</param>
     public ContainerProcess(
@@ -47,7 +45,6 @@ internal sealed class ContainerProcess : IWorldProcess
         Ended = EndAsync(forgotten);
     }
 
-    /// <summary>The container's id.</summary>
     public string Container { get; }
 
     public int Pid { get; }

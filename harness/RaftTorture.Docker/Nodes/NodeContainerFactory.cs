@@ -11,12 +11,7 @@ using RaftTorture.Worlds;
 
 namespace RaftTorture.Docker.Nodes;
 
-/// <summary>Builds the containers of the nodes.</summary>
-/// <param name="Engine">The engine.</param>
-/// <param name="Network">The cluster's network.</param>
-/// <param name="Labels">The labels of the run.</param>
 /// <param name="Sysctls">Kernel settings of the node's network namespace.</param>
-/// <param name="Options">The remaining settings of the containers.</param>
 internal sealed record NodeContainerFactory(
     ContainerEngine Engine, ClusterNetwork Network, RunLabels Labels, ImmutableSortedDictionary<string, string> Sysctls,
     DockerWorldOptions Options)
@@ -30,10 +25,7 @@ internal sealed record NodeContainerFactory(
     public static FaketimePlace FaketimePlace { get; } = new($"{FaketimeDirectory}/libfaketimeMT.so.1", $"{FaketimeDirectory}/now");
 
     /// <summary>The container, which is created when it is started.</summary>
-    /// <param name="name">Its name.</param>
     /// <param name="image">Its image, which the engine must already have.</param>
-    /// <param name="endpoint">The node's name, address and ports.</param>
-    /// <param name="launch">Its command line.</param>
     /// <param name="volume">The volume with the node's data.</param>
     public IContainer Of(string name, string image, NodeEndpoint endpoint, NodeLaunch launch, string volume)
     {

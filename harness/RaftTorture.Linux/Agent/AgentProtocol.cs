@@ -14,10 +14,8 @@ internal abstract record ToAgent
     {
     }
 
-    /// <summary>Perform a request.</summary>
     /// <param name="Id">Identifies the reply. Never reused on a stream.</param>
     /// <param name="Name">The type of the request, as in <see cref="RequestKinds"/>.</param>
-    /// <param name="Request">The request itself.</param>
     public sealed record Ask(long Id, string Name, JsonElement Request) : ToAgent;
 
     /// <summary>Cancel a request. The agent still answers it, either way.</summary>
@@ -46,7 +44,6 @@ internal abstract record FromAgent
     public sealed record Reply(long Id, JsonElement Value) : FromAgent;
 
     /// <summary>The request cannot be performed.</summary>
-    /// <param name="Id">The id of the request.</param>
     /// <param name="Why">The reason, in one line.</param>
     public sealed record Refusal(long Id, string Why) : FromAgent;
 

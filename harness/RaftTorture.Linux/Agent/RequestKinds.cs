@@ -10,7 +10,6 @@ internal static class RequestKinds
         .Where(type => type.IsSubclassOf(typeof(KernelRequest)) && !type.IsAbstract)
         .ToFrozenDictionary(type => type.Name);
 
-    /// <summary>Deserializes a request.</summary>
     /// <exception cref="KernelException">The request type is unknown, or the JSON does not match it.</exception>
     public static KernelRequest Read(ToAgent.Ask ask)
     {

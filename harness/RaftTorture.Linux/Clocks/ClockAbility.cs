@@ -15,9 +15,6 @@ internal static class ClockAbility
 
     /// <summary>Probes the chosen method. With <see cref="ClockMethod.Auto"/>, falls back on libfaketime if the vDSO cannot be patched.</summary>
     /// <param name="kernel">The machine on which the nodes will run.</param>
-    /// <param name="method">The chosen method.</param>
-    /// <param name="library">The installed libfaketime.</param>
-    /// <param name="cancellation">Cancels the call.</param>
     /// <returns>A <see cref="FaketimeAbility"/> if libfaketime is to be used.</returns>
     public static async Task<Ability> ProbeAsync(IKernel kernel, ClockMethod method, FaketimeLibrary library, CancellationToken cancellation)
     {

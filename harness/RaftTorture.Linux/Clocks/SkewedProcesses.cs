@@ -10,7 +10,6 @@ internal sealed class SkewedProcesses : IAsyncDisposable
     private readonly HashSet<ProcessIdentity> _changed = [];
 
     /// <summary>Changes the clock error of a process, and patches the process first if necessary.</summary>
-    /// <param name="pid">The process id.</param>
     /// <param name="change">Receives the previous error, already ended, and returns the new one.</param>
     /// <param name="cancellation">Cancels the call, as long as nothing has changed.</param>
     /// <exception cref="KernelException">The process is gone, or cannot be patched here.</exception>

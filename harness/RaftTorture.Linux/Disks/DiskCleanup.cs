@@ -10,7 +10,6 @@ internal sealed class DiskCleanup : IAsyncDisposable
     private readonly List<(DiskCleanupKind Kind, string Of, Func<Task> UndoAsync)> _entries = [];
 
     /// <summary>Registers a change and the action that undoes it.</summary>
-    /// <param name="kind">The kind of change.</param>
     /// <param name="of">What was changed: a path, or the device of a file system.</param>
     public void Add(DiskCleanupKind kind, string of, Func<Task> undoAsync)
     {
@@ -60,7 +59,6 @@ internal sealed class DiskCleanup : IAsyncDisposable
     }
 }
 
-/// <summary>The kinds of changes to disks.</summary>
 internal enum DiskCleanupKind
 {
     Device,

@@ -54,7 +54,6 @@ internal sealed record CountFiles(string Path) : KernelRequest<FileCount>
 internal sealed record FileCount(int Files, long Bytes);
 
 /// <summary>Copies the regular files below a directory, with holes for their zeros. Symbolic links stay links.</summary>
-/// <param name="Source">The directory to copy.</param>
 /// <param name="Target">The destination. Created if missing.</param>
 internal sealed record CopyFiles(string Source, string Target) : KernelCommand
 {

@@ -29,7 +29,6 @@ internal sealed class LoopDevice : IDisposable
     /// <summary>Such as <c>/dev/loop3</c>.</summary>
     public string Path { get; }
 
-    /// <summary>Creates a disk from a file.</summary>
     /// <exception cref="KernelException">There is no loop driver, or it refuses.</exception>
     public static async Task<LoopDevice> AttachAsync(string imagePath, CancellationToken cancellationToken)
     {

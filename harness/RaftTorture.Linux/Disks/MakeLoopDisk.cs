@@ -9,7 +9,6 @@ namespace RaftTorture.Linux.Disks;
 /// </summary>
 /// <param name="ImagePath">The path of the sparse image. Its name, with the mark of <see cref="DeviceDirectoryIdentity"/> appended, identifies the owner to users and to
 /// <see cref="ClearAbandonedDisks"/>.</param>
-/// <param name="Bytes">Its size.</param>
 /// <param name="Filesystem">Its file system: <c>ext4</c> or <c>xfs</c>.</param>
 internal sealed record MakeLoopDisk(string ImagePath, long Bytes, string Filesystem = "ext4") : KernelRequest<LoopDisk>
 {
@@ -54,7 +53,6 @@ internal sealed record MakeLoopDisk(string ImagePath, long Bytes, string Filesys
 
 /// <summary>A disk that is backed by a file.</summary>
 /// <param name="Device">Such as <c>/dev/loop3</c>.</param>
-/// <param name="Filesystem">The type of its file system.</param>
 internal sealed record LoopDisk(string Device, string Filesystem);
 
 /// <summary>Releases a disk. It disappears when it is no longer mounted anywhere.</summary>

@@ -4,9 +4,7 @@ using RaftTorture.Linux.Cleanup;
 namespace RaftTorture.Linux.Disks;
 
 /// <summary>Mounts a disk, unless it is mounted there already. Replays the journal if necessary.</summary>
-/// <param name="Device">The disk.</param>
 /// <param name="Target">The mount point. Created if missing.</param>
-/// <param name="Filesystem">The type of its file system.</param>
 internal sealed record MountDisk(string Device, string Target, string Filesystem = "ext4") : KernelCommand
 {
     /// <summary>Whether the disk is mounted with the defaults of its file system, instead of <see cref="OptionsOf"/>.</summary>
@@ -71,7 +69,6 @@ internal sealed record UnmountDisk(string Target) : KernelRequest<EmptyReply>
 /// system in <c>/sys/fs</c>.
 /// </summary>
 /// <param name="Device">Such as <c>/dev/loop3</c>.</param>
-/// <param name="Filesystem">The type of its file system.</param>
 internal sealed record AwaitUnmounted(string Device, string Filesystem = "ext4") : KernelRequest<EmptyReply>
 {
     private static readonly TimeSpan UnmountTimeout = TimeSpan.FromSeconds(5);

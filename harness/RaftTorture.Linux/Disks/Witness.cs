@@ -30,7 +30,6 @@ internal sealed record MarkDisk(string Path) : KernelCommand
 /// Writes a marker file of random bytes (the unflushed witness) to the file system of a path, without an fsync. A power cut must lose it.
 /// </summary>
 /// <param name="Path">Any path on the file system.</param>
-/// <param name="Bytes">The size of the file.</param>
 internal sealed record PlaceWitness(string Path, int Bytes) : KernelRequest<WitnessReading>
 {
     internal const string Unflushed = "unflushed";
@@ -83,7 +82,6 @@ internal sealed record ReadWitness(string Path) : KernelRequest<WitnessReading>
 /// <summary>The state of the two markers that confirm a power cut.</summary>
 /// <param name="Flushed">The hash of the durable marker, or null if it is missing.</param>
 /// <param name="Unflushed">The hash of the unflushed file, or null if it is missing.</param>
-/// <param name="UnflushedBytes">The length of the unflushed file.</param>
 internal sealed record WitnessReading(string? Flushed, string? Unflushed, int UnflushedBytes)
 {
     internal static string HashOf(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));

@@ -5,7 +5,6 @@ using RaftTorture.Scenarios.Faults;
 namespace RaftTorture.Linux.LinkProbes;
 
 /// <summary>The results of sent datagrams.</summary>
-/// <param name="Sent">Datagrams that were sent.</param>
 /// <param name="DelaysMs">Latencies, milliseconds, in the order of arrival. Of duplicates only the first counts.</param>
 /// <param name="Duplicated">Duplicates that arrived.</param>
 /// <param name="Reordered">Datagrams that arrived after a later one.</param>

@@ -40,7 +40,6 @@ internal sealed record ProbeLinks(ImmutableArray<ProbedNode> Nodes, ImmutableArr
 }
 
 /// <summary>The datagrams to send over every link.</summary>
-/// <param name="Count">The number of datagrams.</param>
 /// <param name="GapMs">The time between two datagrams, milliseconds; 0 for no pause.</param>
 /// <param name="Bytes">The size of each, bytes; at least <see cref="LeastBytes"/>.</param>
 /// <param name="PatienceMs">How long to wait after the last one, milliseconds.</param>
@@ -68,9 +67,7 @@ internal sealed record ProbedNode(string Node, string Address, string Namespace)
 /// <param name="Absent">Nodes that had no network, such as dead containers. Their links are missing.</param>
 internal sealed record ProbeReport(ImmutableArray<LinkSeen> Links, ImmutableArray<string> Absent)
 {
-    /// <summary>The sum over all links.</summary>
     public Arrivals Total => Arrivals.Sum(Links.Select(link => link.Arrivals));
 }
 
-/// <summary>The result of one link.</summary>
 internal sealed record LinkSeen(Link Link, Arrivals Arrivals);

@@ -56,9 +56,6 @@ internal sealed record ShapedPair(AddressPair Pair, PacketShape Shape);
 
 /// <summary>What the queue has done to packets so far, including those of probes.</summary>
 /// <param name="Seen">Packets that entered the queue.</param>
-/// <param name="Lost">Dropped packets.</param>
-/// <param name="Duplicated">Duplicated packets.</param>
-/// <param name="Corrupt">Corrupted packets.</param>
 internal sealed record PacketCounts(long Seen, long Lost, long Duplicated, long Corrupt)
 {
     public static readonly PacketCounts None = new(0, 0, 0, 0);

@@ -14,7 +14,6 @@ internal sealed class PacketShaper(PacketShape shape, SeededRandom random)
     private double _lineFreeMs;
     private double _lastDueMs;
 
-    /// <param name="bytes">Its length.</param>
     /// <param name="nowMs">When it arrived. Never decreases.</param>
     public ShapingDecision Next(int bytes, double nowMs)
     {

@@ -8,7 +8,6 @@ namespace RaftTorture.Linux.Points;
 /// Starts watching a process that <see cref="WatchedProgram"/> started, which is blocked until then. Points are counted per data directory,
 /// whichever process uses it.
 /// </summary>
-/// <param name="Pid">The process.</param>
 /// <param name="Directory">Its data directory on the machine.</param>
 /// <param name="PeerPorts">The peer ports of this node and of the others. What it sends from or to these ports counts as a message to
 /// peers.</param>

@@ -9,7 +9,6 @@ namespace RaftTorture.Linux.Points;
 
 /// <summary>Answers the held system calls of one process, on a dedicated thread. This adds a few microseconds to each call.</summary>
 /// <param name="listener">The notification descriptor of the process's seccomp filter.</param>
-/// <param name="process">The process.</param>
 /// <param name="reach">Called with each point before its call is executed. It returns the fault that is due there, if any.</param>
 /// <param name="shareWithOthers">Applies a fault to the other nodes that it affects.</param>
 internal sealed class PointWatch(

@@ -6,7 +6,6 @@ using RaftTorture.Linux.Cleanup;
 namespace RaftTorture.Linux.Ports;
 
 /// <summary>Finds unused TCP ports. They are not reserved: the caller must use them soon, and may fail.</summary>
-/// <param name="Count">The number of ports.</param>
 /// <param name="Place">Where in the range the search starts. Concurrent searches should use different values.</param>
 /// <remarks>The range is below the ephemeral ports of Linux (from 32768), so the ports stay free while a node is down.</remarks>
 internal sealed record FindFreePorts(int Count, int Place) : KernelRequest<ImmutableArray<int>>

@@ -15,7 +15,6 @@ internal sealed record NetworkIdentity(string Boot, string Namespace)
     private const string BootPath = "/proc/sys/kernel/random/boot_id";
     private const string NamespacePath = "/proc/self/ns/net";
 
-    /// <summary>The identity for this process.</summary>
     public static NetworkIdentity Own() => OperatingSystem.IsLinux()
         ? new(File.ReadAllText(BootPath).Trim(), new FileInfo(NamespacePath).LinkTarget ?? "")
         : new("", "");

@@ -81,7 +81,6 @@ internal sealed class DutyCycle : IDisposable
         _thread.Start();
     }
 
-    /// <summary>Ends the limit.</summary>
     public void Dispose()
     {
         _isOver.Set();

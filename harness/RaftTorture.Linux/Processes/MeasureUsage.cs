@@ -10,7 +10,6 @@ namespace RaftTorture.Linux.Processes;
 /// The largest value among the process and its descendants counts. The process itself may be only a script, and a sum would count twice the
 /// pages that a forked child shares.
 /// </remarks>
-/// <param name="DataPath">Its data directory.</param>
 internal sealed record MeasureUsage(int Pid, string DataPath) : KernelRequest<Usage>
 {
     private static readonly EnumerationOptions AllFiles =

@@ -19,10 +19,8 @@ internal sealed record ProcStat(char State, int Parent, string StartTicks, doubl
     /// <summary>Reads the state of a process. Null if there is none.</summary>
     public static ProcStat? Read(int pid) => ReadFrom($"/proc/{pid}/stat");
 
-    /// <summary>Reads the state of this process.</summary>
     public static ProcStat ReadOwn() => ReadFrom("/proc/self/stat")!;
 
-    /// <summary>Reads the state of one thread.</summary>
     public static ProcStat? OfThread(int pid, string thread) => ReadFrom($"/proc/{pid}/task/{thread}/stat");
 
     private static ProcStat? ReadFrom(string path)

@@ -4,7 +4,6 @@ using System.Diagnostics;
 namespace RaftTorture.Linux.Processes;
 
 /// <summary>A process, distinguished from later ones that reuse its id.</summary>
-/// <param name="Pid">The process id.</param>
 /// <param name="Started">Its start time in a platform-specific format, only for comparison.</param>
 internal sealed record ProcessIdentity(int Pid, string Started)
 {

@@ -3,7 +3,6 @@ using RaftTorture.Linux.Cleanup;
 
 namespace RaftTorture.Linux.Processes;
 
-/// <summary>Reads the state of a process.</summary>
 internal sealed record LookAtProcess(int Pid) : KernelRequest<ProcessReading>
 {
     protected override Task<ProcessReading> PerformAsync(KernelServices services, CancellationToken cancellation) => Task.FromResult(ProcessReading.Of(Pid));
@@ -57,10 +56,8 @@ internal sealed record SampleProcess(int Pid, int WindowMs) : KernelRequest<Proc
     private KernelException Gone() => new($"there is no process {Pid}");
 }
 
-/// <summary>The observation of a process.</summary>
 /// <param name="ElapsedMs">How long it was observed, milliseconds.</param>
 /// <param name="CpuMs">The processor time that it used, milliseconds.</param>
-/// <param name="Looks">The number of samples.</param>
 /// <param name="Stopped">In how many samples it was stopped.</param>
 internal sealed record ProcessSamples(double ElapsedMs, double CpuMs, int Looks, int Stopped)
 {

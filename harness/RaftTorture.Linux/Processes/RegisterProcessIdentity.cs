@@ -13,7 +13,6 @@ internal sealed record RegisterProcessIdentity(int Pid) : KernelCommand
     protected override void Perform(KernelServices services) => services.Get<RegisteredProcesses>().Register(Pid);
 }
 
-/// <summary>The registered processes by their ids.</summary>
 internal sealed class RegisteredProcesses : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<int, ProcessIdentity?> _registered = [];

@@ -27,7 +27,6 @@ internal sealed record RunProgram(string Program, ImmutableArray<string> Argumen
     }
 }
 
-/// <summary>How a program ended.</summary>
 internal sealed record ProgramEnd(int Code, string Output, string Error);
 
 /// <summary>Runs the programs that administer a machine.</summary>

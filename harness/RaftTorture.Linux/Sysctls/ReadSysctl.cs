@@ -2,7 +2,6 @@ using RaftTorture.Linux.Cleanup;
 
 namespace RaftTorture.Linux.Sysctls;
 
-/// <summary>Reads a kernel setting.</summary>
 /// <param name="Name">Such as <c>net.ipv4.tcp_retries2</c>.</param>
 internal sealed record ReadSysctl(string Name) : KernelRequest<SysctlValue>
 {

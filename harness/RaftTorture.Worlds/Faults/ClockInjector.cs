@@ -13,8 +13,6 @@ namespace RaftTorture.Worlds.Faults;
 /// A node that is down gets the wrong clock when it starts. A paused node has a clock but cannot report it. In both cases nothing can be observed, and a fault
 /// that was observed on no node is not confirmed.
 /// </remarks>
-/// <param name="control">The method that changes the clocks.</param>
-/// <param name="nodes">All nodes.</param>
 /// <param name="readClockAsync">Reads the wall clock of a node. Null if it does not answer in time.</param>
 /// <param name="readMonotonicAsync">Reads the monotonic clock of a node. Null if the node does not report it.</param>
 internal sealed class ClockInjector(

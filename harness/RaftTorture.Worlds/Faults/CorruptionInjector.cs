@@ -14,11 +14,6 @@ namespace RaftTorture.Worlds.Faults;
 
 /// <summary>Damages the data of stopped nodes and restarts them. The fault is confirmed by the file's hash before and after.</summary>
 /// <remarks>Never affects a majority at the same time, because Raft guarantees nothing then.</remarks>
-/// <param name="kernel">The kernel of the machine.</param>
-/// <param name="nodes">The nodes, by name.</param>
-/// <param name="diskOf">Returns the disk of a node.</param>
-/// <param name="starter">Starts the nodes.</param>
-/// <param name="replacement">Replaces a node by one with an empty disk.</param>
 internal sealed class CorruptionInjector(
     IKernel kernel, IReadOnlyDictionary<string, IWorldNode> nodes, Func<NodeEndpoint, INodeDisk> diskOf, IStarter starter, Replacement replacement) : IInjector
 {

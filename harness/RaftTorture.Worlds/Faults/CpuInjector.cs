@@ -181,7 +181,6 @@ internal static class CpuLimitCheck
 
 /// <summary>Response times of a node, measured at a steady pace whether or not earlier requests were answered.</summary>
 /// <param name="AnswersMs">The time of each answer, milliseconds. For missing answers, how long was waited.</param>
-/// <param name="Unanswered">The number of missing answers.</param>
 internal sealed record ResponseTimeProbe(IReadOnlyList<double> AnswersMs, int Unanswered)
 {
     /// <summary>
@@ -196,7 +195,6 @@ internal sealed record ResponseTimeProbe(IReadOnlyList<double> AnswersMs, int Un
 
     public double WorstMs => AnswersMs.Max();
 
-    /// <summary>Sends a number of requests.</summary>
     /// <param name="askAsync">Sends one request. True if it was answered. Must have its own timeout.</param>
     public static async Task<ResponseTimeProbe> TakeAsync(int samples, Func<CancellationToken, Task<bool>> askAsync, CancellationToken cancellation)
     {

@@ -8,7 +8,6 @@ using RaftTorture.Systems;
 namespace RaftTorture.Worlds.Faults;
 
 /// <summary>Injects and heals the faults that a system or a user defines. Each fault is confirmed by its own probe.</summary>
-/// <param name="nodeOf">Looks up a node by name.</param>
 internal sealed class CustomInjector(ImmutableArray<CustomFault> faults, Func<string, FaultedNode> nodeOf) : IInjector
 {
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(100);

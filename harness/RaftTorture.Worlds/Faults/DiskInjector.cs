@@ -10,9 +10,6 @@ namespace RaftTorture.Worlds.Faults;
 /// <summary>
 /// Makes the disks of running nodes full, slow, hung or failing. The harness confirms the fault by writing to the same disk.
 /// </summary>
-/// <param name="kernel">The kernel of the machine.</param>
-/// <param name="nodes">The nodes, by name.</param>
-/// <param name="diskOf">Returns the disk of a node.</param>
 /// <param name="starter">Restarts nodes that exited because of the fault.</param>
 internal sealed class DiskInjector(
     IKernel kernel, IReadOnlyDictionary<string, IWorldNode> nodes, Func<NodeEndpoint, INodeDisk> diskOf, IStarter starter) : IInjector

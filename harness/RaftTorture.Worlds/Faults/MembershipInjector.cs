@@ -12,8 +12,6 @@ namespace RaftTorture.Worlds.Faults;
 /// <summary>
 /// Removes and re-adds members. A change is confirmed by the member lists of a majority, not by the reply to the request.
 /// </summary>
-/// <param name="nodes">The nodes, by name.</param>
-/// <param name="rules">How the system handles membership changes.</param>
 internal sealed class MembershipInjector(IReadOnlyDictionary<string, INode> nodes, MembershipBehavior rules)
 {
     /// <summary>If a leader still lists itself this long after it was asked to remove itself, it is assumed to refuse.</summary>
@@ -204,9 +202,6 @@ internal sealed class MembershipInjector(IReadOnlyDictionary<string, INode> node
 }
 
 /// <summary>Removes and re-adds members, with their data or with an empty disk.</summary>
-/// <param name="membership">Sends the membership changes.</param>
-/// <param name="replacement">Replaces nodes that lose their disk.</param>
-/// <param name="nodes">The nodes, by name.</param>
 internal sealed class WorldMembershipInjector(
     MembershipInjector membership, Replacement replacement, IReadOnlyDictionary<string, IWorldNode> nodes) : IInjector
 {

@@ -168,7 +168,6 @@ internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDict
 
     /// <param name="IsFinal">No lower limit needs to be tried: there was an effect, the node has exited, or no limit is in force at
     /// all.</param>
-    /// <param name="IsRefused">The kernel refused the limit.</param>
     private readonly record struct LimitResult(bool Confirmed, string Evidence, bool IsFinal, bool IsRefused = false);
 
     private static string Megabytes(long? bytes) => bytes is { } known ? $"{known / 1048576.0:0.0} MiB" : "none";

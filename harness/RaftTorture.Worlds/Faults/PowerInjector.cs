@@ -14,10 +14,6 @@ namespace RaftTorture.Worlds.Faults;
 /// Cuts the power of nodes: they are killed, and their file systems lose what was not fsynced. The fault is confirmed by the loss of an
 /// unsynced marker file, called the witness.
 /// </summary>
-/// <param name="kernel">The kernel of the machine.</param>
-/// <param name="nodes">The nodes, by name.</param>
-/// <param name="diskOf">Returns the disk of a node.</param>
-/// <param name="starter">Restarts the nodes when power returns.</param>
 internal sealed class PowerInjector(
     IKernel kernel, IReadOnlyDictionary<string, IWorldNode> nodes, Func<NodeEndpoint, INodeDisk> diskOf, IStarter starter) : IInjector
 {

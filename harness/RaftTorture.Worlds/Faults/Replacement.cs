@@ -9,9 +9,6 @@ namespace RaftTorture.Worlds.Faults;
 /// as a learner. This requires a quorum of the other nodes.
 /// </summary>
 /// <remarks>At all later starts the node joins the existing cluster instead of founding one.</remarks>
-/// <param name="nodes">The nodes, by name.</param>
-/// <param name="diskOf">Returns the disk of a node.</param>
-/// <param name="starter">Starts the node.</param>
 /// <param name="membership">Removes and adds the node. The disk is erased only after the removal is confirmed.</param>
 internal sealed class Replacement(
     IReadOnlyDictionary<string, IWorldNode> nodes, Func<NodeEndpoint, INodeDisk> diskOf, IStarter starter, MembershipInjector membership)

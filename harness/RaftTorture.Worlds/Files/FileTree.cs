@@ -28,7 +28,6 @@ internal sealed class FileTree
         public sealed record Open : Leaf;
     }
 
-    /// <summary>The number of entries.</summary>
     public int Count => _leaves.Count;
 
     public bool Holds(string place) => _leaves.ContainsKey(Relative(place));

@@ -38,7 +38,6 @@ internal sealed record InstalledRuntime(string Root, string Version)
     }
 
     /// <summary>Adds <c>dotnet</c> and the runtime below a directory, without the libraries of the operating system.</summary>
-    /// <param name="withWeb">Whether ASP.NET Core is added too.</param>
     /// <returns>The directories that were added.</returns>
     public string[] AddTo(FileTree tree, string place, bool withWeb)
     {

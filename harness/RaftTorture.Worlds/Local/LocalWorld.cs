@@ -189,7 +189,6 @@ internal sealed class LocalWorld(LocalWorldOptions options) : IWorld
         options.Nodes.Where(peer => peer != node && options.HasProxies).ToImmutableSortedDictionary(peer => peer, peer => $"{network[new Link(node, peer)].Address}");
 }
 
-/// <summary>The configuration of a local world.</summary>
 internal sealed record LocalWorldOptions
 {
     public required ImmutableArray<string> Nodes { get; init; }

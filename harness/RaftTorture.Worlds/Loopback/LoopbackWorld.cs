@@ -28,7 +28,6 @@ internal sealed class LoopbackWorld : IWorld
     private readonly ProcessLauncher _launcher = new();
     private readonly SeccompLaunch? _watched;
 
-    /// <param name="nodes">The names of the nodes.</param>
     /// <param name="runDirectory">Each node gets <c>nodes/ID/data</c> here.</param>
     /// <param name="watched">How to start nodes so that faults can be injected at their system calls; null if the plan has no such
     /// faults.</param>

@@ -49,7 +49,6 @@ internal sealed record Rpc(JsonObject Request, Func<JsonObject, Value?> ResultOf
     }
 }
 
-/// <summary>The workloads by name.</summary>
 internal static class RpcCatalog
 {
     public static IRpcs Of(string workload) => workload switch

@@ -55,7 +55,6 @@ public sealed record MaelstromOptions
 
     internal RunRegistry RunRegistry { get; init; } = RunRegistry.OfThisMachine;
 
-    /// <summary>The options that a plan sets.</summary>
     public static MaelstromOptions Of(Plan plan, string runDirectory, string runId) => new()
     {
         Nodes = plan.Nodes,

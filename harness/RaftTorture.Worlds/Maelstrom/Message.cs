@@ -5,8 +5,6 @@ using RaftTorture.Checking.Histories;
 namespace RaftTorture.Worlds.Maelstrom;
 
 /// <summary>A message between nodes and clients: one JSON object per line (Maelstrom, <c>doc/protocol.md</c>).</summary>
-/// <param name="Src">The sender.</param>
-/// <param name="Dest">The receiver.</param>
 /// <param name="Body">The content. Its <c>type</c> determines the other fields.</param>
 /// <param name="Line">The message as sent, without the line feed.</param>
 internal sealed record Message(string Src, string Dest, JsonObject Body, string Line)

@@ -35,17 +35,14 @@ internal sealed class MessageNetwork : IAsyncDisposable
     private volatile NetworkFaults _faults = NetworkFaults.None;
 
     /// <param name="latency">The latency of messages between nodes and services, in addition to faults.</param>
-    /// <param name="random">The source of randomness.</param>
     public MessageNetwork(Latency latency, SeededRandom random)
     {
         (_latency, _seed, _random) = (latency, random, random.Fork("latency"));
         _delivery = DeliverAsync();
     }
 
-    /// <summary>Called for every sent message.</summary>
     public Action<Message> Sent { get; init; } = _ => { };
 
-    /// <summary>Called for every delivered message.</summary>
     public Action<Message> Received { get; init; } = _ => { };
 
     /// <summary>The number of node messages that partitions have dropped. Excludes probes.</summary>
@@ -85,7 +82,6 @@ internal sealed class MessageNetwork : IAsyncDisposable
     /// <summary>Whether there is such an address, or was one earlier.</summary>
     public bool Knows(string address) => _receivers.ContainsKey(address);
 
-    /// <summary>Sends a message.</summary>
     /// <param name="via">The node that sends it, if it forwards the message of another; otherwise null.</param>
     public void Send(Message message, string? via = null)
     {
@@ -116,7 +112,6 @@ internal sealed class MessageNetwork : IAsyncDisposable
     /// <summary>
     /// Sends a probe over a link without involving its nodes. The plan's latency does not apply, because it is not a fault.
     /// </summary>
-    /// <param name="isAnswer">Whether to treat it as a reply.</param>
     /// <param name="arrived">Called each time a copy arrives.</param>
     public void Probe(Link link, bool isAnswer, int bytes, Action arrived) =>
         Post(new Parcel(link, isAnswer, bytes, arrived, IsProbe: true), Latency.None);

@@ -10,7 +10,6 @@ namespace RaftTorture.Worlds.Maelstrom;
 /// <summary>
 /// Applies partitions and packet faults to the message network, and heals them. Probes on the affected links confirm each fault.
 /// </summary>
-/// <param name="links">All links of the cluster.</param>
 /// <param name="rule">Sets the faults. Tests replace it with a no-op.</param>
 internal sealed class NetworkInjector(MessageNetwork network, ImmutableArray<Link> links, Action<MessageNetwork, NetworkFaults> rule)
 {
@@ -93,7 +92,6 @@ internal sealed class MessageProbes(MessageNetwork network)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(2);
 
-    /// <param name="areAnswers">Whether to treat the probes as replies.</param>
     public async Task<ProbeReport> SendAsync(ImmutableArray<Link> links, ProbeTrain train, CancellationToken cancellation, bool areAnswers = false)
     {
         LinkTally[] tallies = [.. links.Select(link => new LinkTally(link))];

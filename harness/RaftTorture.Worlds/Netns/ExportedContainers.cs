@@ -6,7 +6,6 @@ namespace RaftTorture.Worlds.Netns;
 /// <summary>
 /// The files and settings of a cluster's containers, exported from the container engine so that nodes can run as plain processes.
 /// </summary>
-/// <param name="ForNode">The container of a node.</param>
 /// <param name="DataPath">Where a node keeps its data in its container; null if that is not known.</param>
 internal sealed record ExportedContainers(Func<string, ExportedContainer> ForNode, string? DataPath)
 {

@@ -6,7 +6,6 @@ namespace RaftTorture.Worlds.Netns;
 
 /// <summary>A disk for one node: a file system on a loop device, mounted in the namespace that the harness shares with its nodes. Requires root.</summary>
 /// <remarks>The mount is visible to both, so it stays when the node restarts, until it is released.</remarks>
-/// <param name="kernel">The kernel of the machine.</param>
 /// <param name="directory">The node's directory. The file system is mounted at <c>disk/</c> and has the data in <c>disk/data</c>.</param>
 /// <param name="sizeMib">The image is sparse: it takes only the space that is written.</param>
 internal sealed class NetnsDisk(IKernel kernel, string directory, int sizeMib = SystemFactory.DefaultDiskSizeMib) : INodeDisk
@@ -18,7 +17,6 @@ internal sealed class NetnsDisk(IKernel kernel, string directory, int sizeMib = 
     /// <inheritdoc cref="MountDisk.HasDefaultOptions"/>
     public bool HasExt4Defaults { get; init; }
 
-    /// <summary>The data directory of the node.</summary>
     public string DataDirectory => DataIn(directory);
 
     private string MountPoint => Path.GetDirectoryName(DataDirectory)!;

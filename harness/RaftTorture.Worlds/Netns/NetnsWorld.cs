@@ -266,7 +266,6 @@ internal sealed class NetnsWorld : IWorld
     private static ClusterException NoOther() => new("there is no other version of the node: set one with --other-node-binary");
 }
 
-/// <summary>The configuration of a netns world.</summary>
 internal sealed record NetnsOptions
 {
     public required ImmutableArray<string> Nodes { get; init; }

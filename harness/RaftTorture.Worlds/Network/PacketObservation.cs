@@ -5,7 +5,6 @@ using RaftTorture.Scenarios.Faults;
 namespace RaftTorture.Worlds.Network;
 
 /// <summary>Compares the effects of a packet fault, as measured by probes, with the requested ones.</summary>
-/// <param name="Asked">The fault.</param>
 /// <param name="Sparse">The results of datagrams sent one at a time, summed over all links.</param>
 /// <param name="Bursts">The results of datagrams sent in a burst, for each link. Empty if the fault has no rate limit.</param>
 internal sealed record PacketObservation(Fault.Packet Asked, Arrivals Sparse, IReadOnlyList<Arrivals> Bursts)

@@ -15,10 +15,8 @@ internal interface INode
     /// <summary>Whether the node is running and the harness has not paused it.</summary>
     bool IsRunning { get; }
 
-    /// <summary>Status queries.</summary>
     INodeApi Api { get; }
 
-    /// <summary>Administrative requests.</summary>
     IAdminApi Admin { get; }
 
     /// <summary>Whether the node is ready.</summary>

@@ -84,7 +84,6 @@ internal sealed class NodeLog : IDisposable
     /// <summary>Whether a line is excused, because the node is allowed to fail at this moment.</summary>
     public Func<string, bool> IsExcused { get; init; } = _ => false;
 
-    /// <summary>The number of lines so far.</summary>
     public int Count => Volatile.Read(ref _lines);
 
     /// <summary>The lines after each <see cref="MoveMark"/>, shortened.</summary>
@@ -169,7 +168,6 @@ internal sealed class NodeLog : IDisposable
     }
 
     /// <summary>The number of the first line that came after a moment, from 1; null if there is none.</summary>
-    /// <param name="path">The path of a log.</param>
     /// <param name="clockNs">On the machine's monotonic clock.</param>
     /// <exception cref="FileNotFoundException">An earlier version wrote the log, without timestamps.</exception>
     public static int? FirstLineAfter(string path, long clockNs) =>

@@ -14,7 +14,6 @@ internal class NodeProcess : INodeProcess
     private volatile Task _descendantsEnded = Task.CompletedTask;
 
     /// <param name="process">A started process with all three standard streams redirected.</param>
-    /// <param name="log">Receives its output.</param>
     /// <param name="listenAsync">Reads its standard output instead of the log; null to log it.</param>
     public NodeProcess(Process process, NodeLog log, Func<StreamReader, Task>? listenAsync = null)
     {

@@ -23,8 +23,6 @@ internal sealed class ProcessLauncher : IDisposable
     }
 
     /// <summary>Starts a node with its standard streams redirected.</summary>
-    /// <param name="node">Its name.</param>
-    /// <param name="command">The program and its arguments.</param>
     /// <param name="environment">Additional environment variables.</param>
     /// <param name="directory">The directory in which it starts; null for that of the harness.</param>
     /// <exception cref="ClusterException">The operating system cannot start it.</exception>
@@ -47,7 +45,6 @@ internal sealed class ProcessLauncher : IDisposable
         }
     }
 
-    /// <summary>Starts a process.</summary>
     /// <exception cref="Win32Exception">The operating system cannot start it.</exception>
     public Task<Process> StartAsync(ProcessStartInfo start)
     {

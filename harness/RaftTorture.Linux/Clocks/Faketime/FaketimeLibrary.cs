@@ -69,7 +69,6 @@ internal sealed record FaketimeLibrary(string? Path)
 internal sealed record FaketimeAbility(string Library, string Words) : Ability(true, Words);
 
 /// <summary>The paths of libfaketime and its control file, as seen by the node.</summary>
-/// <param name="Library">The library.</param>
 /// <param name="File">The control file with the clock error. Its directory contains nothing else.</param>
 internal sealed record FaketimePlace(string Library, string File)
 {

@@ -7,7 +7,6 @@ namespace RaftTorture.Linux.Clocks.Faketime;
 /// <summary>Sets the clock error that libfaketime applies in a process, replacing the previous one.</summary>
 /// <param name="Pid">The process id on the kernel's machine.</param>
 /// <param name="File">The file that its libfaketime reads, as a path seen by the process.</param>
-/// <param name="Time">The clock error.</param>
 internal sealed record SetFaketime(int Pid, string File, FakedTime Time) : KernelRequest<EmptyReply>
 {
     protected override async Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)

@@ -9,7 +9,6 @@ namespace RaftTorture.Worlds.Faults.Clocks;
 /// The requested offset must be consistent with the readings, and the offset without the fault must not. A change too small to be distinguished from none is
 /// not confirmed.
 /// </remarks>
-/// <param name="probe">Reads the node's clock.</param>
 /// <param name="baseline">The node's offset while its clock is correct. The clocks of machines differ.</param>
 internal sealed class ClockCheck(ClockProbe probe, ClockRange baseline)
 {
@@ -113,11 +112,8 @@ internal sealed class ClockCheck(ClockProbe probe, ClockRange baseline)
             + (neither > 0 ? $", and had another offset in {neither}" : ""));
     }
 
-    /// <summary>Checks the rate of a clock.</summary>
-    /// <param name="clock">The name of the clock, for the message.</param>
     /// <param name="ppm">The expected rate error, parts per million.</param>
     /// <param name="scalePpm">The largest rate error that must be distinguished from the expected one. Sets the required precision.</param>
-    /// <param name="cancellation">Cancels the measurement.</param>
     public async Task<FaultEffect> CheckRateAsync(string clock, int ppm, int scalePpm, CancellationToken cancellation)
     {
         var roomPpm = RatePrecision * Math.Abs(scalePpm);

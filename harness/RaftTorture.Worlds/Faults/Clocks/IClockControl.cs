@@ -58,7 +58,6 @@ internal sealed class VdsoClockControl(IKernel kernel) : IClockControl
 /// Changes clocks through libfaketime, with which nodes were started. Used where the vDSO cannot be patched. Every start begins with the correct time.
 /// </summary>
 /// <param name="kernel">The kernel of the machine on which the nodes run.</param>
-/// <param name="placeOf">The paths of libfaketime for a node.</param>
 internal sealed class FaketimeClockControl(IKernel kernel, Func<string, FaketimePlace> placeOf) : IClockControl
 {
     public string ReceiptPrefix => "by libfaketime: ";
@@ -95,7 +94,6 @@ internal sealed class FaketimeClockControl(IKernel kernel, Func<string, Faketime
 }
 
 /// <summary>The clock fault of a node. It survives restarts, because a restarted machine keeps its clock.</summary>
-/// <param name="Fault">The fault.</param>
 /// <param name="SinceMs">When it began, on the harness's monotonic clock.</param>
 internal sealed record ClockFault(Fault Fault, double SinceMs)
 {

@@ -6,7 +6,6 @@ using RaftTorture.Worlds.Local.Network;
 namespace RaftTorture.Worlds.Local.Faults;
 
 /// <summary>Cuts links and heals them. Probes on these links confirm the fault.</summary>
-/// <param name="network">The links.</param>
 /// <param name="greetings">Opens broken handshakes to the receivers of cut links; null for a system with another protocol.</param>
 internal sealed class PartitionInjector(LocalNetwork network, BrokenGreetings? greetings) : IInjector
 {

@@ -16,7 +16,6 @@ public sealed class LinkCounters
     /// <summary>Bytes received from the sender but not delivered: still held, or lost with their connection.</summary>
     public long HeldBytes => OfferedBytes - DeliveredBytes;
 
-    /// <summary>The number of accepted connections.</summary>
     public long Connections => Volatile.Read(ref _connections);
 
     internal void Connected() => Interlocked.Increment(ref _connections);

@@ -79,7 +79,6 @@ internal sealed class ActiveShape(LinkShape shape)
         return true;
     }
 
-    /// <summary>Waits until the shape is replaced.</summary>
     public Task EndedAsync(CancellationToken cancellation) => _ended.Task.WaitAsync(cancellation);
 
     private static long Ticks(double ms) => (long)(ms * Stopwatch.Frequency / 1000);

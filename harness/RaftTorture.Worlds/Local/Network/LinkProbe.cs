@@ -101,7 +101,6 @@ internal sealed class LinkProbe : IDisposable
     }
 }
 
-/// <summary>The result of a probe.</summary>
 /// <param name="Ms">The duration of the probe, milliseconds.</param>
 internal abstract record ProbeResult(double Ms)
 {

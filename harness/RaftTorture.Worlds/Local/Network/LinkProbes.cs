@@ -15,9 +15,7 @@ internal sealed class LinkProbes(LocalNetwork network, (Link Link, LinkProbe Pro
     }
 
     /// <summary>Sends bytes through every link. Returns the results in the order of the links.</summary>
-    /// <param name="bytes">The number of bytes per probe.</param>
     /// <param name="patienceMs">How long to wait in addition to the delay of the current packet fault, milliseconds.</param>
-    /// <param name="cancellation">Cancels the wait.</param>
     public Task<ProbeResult[]> SendAsync(int bytes, int patienceMs, CancellationToken cancellation) =>
         Task.WhenAll(probes.Select(each =>
         {
@@ -27,10 +25,8 @@ internal sealed class LinkProbes(LocalNetwork network, (Link Link, LinkProbe Pro
         }));
 
     /// <summary>Waits for fast deliveries on every link. Returns the last result of each, and whether it was fast.</summary>
-    /// <param name="bytes">The number of bytes per probe.</param>
     /// <param name="underMs">The limit for a fast delivery, in addition to the delay of the current packet fault, milliseconds.</param>
     /// <param name="inARow">How many fast deliveries in a row are required.</param>
-    /// <param name="cancellation">Cancels the wait.</param>
     public async Task<(ProbeResult Seen, bool IsFast)[]> SeekAsync(int bytes, double underMs, int inARow, CancellationToken cancellation) =>
         await Task.WhenAll(probes.Select(async each =>
         {

@@ -6,7 +6,6 @@ using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Worlds.Local.Network;
 
-/// <summary>A direction of the bytes in a link.</summary>
 public enum LinkDirection
 {
     /// <summary>From the node that opened the connection.</summary>

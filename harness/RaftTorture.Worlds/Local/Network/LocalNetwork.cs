@@ -18,7 +18,6 @@ internal sealed class LocalNetwork : IAsyncDisposable
 
     /// <param name="peers">The address on which each node listens for its peers.</param>
     /// <param name="random">The source of jitter for all links.</param>
-    /// <param name="setShape">Sets the shape of a link.</param>
     public LocalNetwork(IReadOnlyDictionary<string, IPEndPoint> peers, SeededRandom random, SetLinkShape setShape)
     {
         _setShape = setShape;

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 
 namespace RaftTorture.Worlds.Local.Network;
 
-/// <summary>Helpers for loopback TCP sockets.</summary>
 internal static class Sockets
 {
     /// <summary>The size of the kernel buffers. They are small, because shapes do not affect the data in them.</summary>
