@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Diagnostics;
 using RaftTorture.Linux.Programs;
@@ -10,7 +11,7 @@ internal sealed class NftSession : IDisposable
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Process _process;
-    private readonly Queue<string> _errors = new();
+    private readonly ConcurrentQueue<string> _errors = new();
 
     private NftSession(Process process)
     {
@@ -41,7 +42,7 @@ internal sealed class NftSession : IDisposable
     /// <exception cref="KernelException">It does not answer, or has died. The message contains its errors.</exception>
     public async Task<string[]> AskAsync(string command, IReadOnlyList<string> questions, CancellationToken cancellation)
     {
-        ClearErrors();
+        _errors.Clear();
         try
         {
             await _process.StandardInput.WriteAsync($"{command}\n{string.Join('\n', questions)}\n".AsMemory(), cancellation);
@@ -57,14 +58,7 @@ internal sealed class NftSession : IDisposable
     }
 
     /// <summary>Error messages since the last command; empty if none.</summary>
-    public string Errors
-    {
-        get
-        {
-            lock (_errors)
-                return string.Join(' ', _errors);
-        }
-    }
+    public string Errors => string.Join(' ', _errors);
 
     public void Dispose()
     {
@@ -93,15 +87,7 @@ internal sealed class NftSession : IDisposable
 
     private void AddError(string? line)
     {
-        if (string.IsNullOrWhiteSpace(line))
-            return;
-        lock (_errors)
+        if (!string.IsNullOrWhiteSpace(line))
             _errors.Enqueue(line.Trim());
-    }
-
-    private void ClearErrors()
-    {
-        lock (_errors)
-            _errors.Clear();
     }
 }

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace RaftTorture.Worlds.Maelstrom;
 
 /// <summary>The ways in which a node can violate the protocol.</summary>
@@ -23,35 +25,21 @@ internal sealed class ProtocolMistakes
 {
     private const int LongestQuote = 200;
 
-    private readonly Lock _gate = new();
-    private readonly List<(string Node, Mistake Mistake, string What)> _first = [];
+    private readonly ConcurrentDictionary<(string Node, Mistake Mistake), bool> _known = [];
+    private readonly ConcurrentQueue<(string Node, string What)> _first = [];
 
     /// <summary>One sentence for each violation.</summary>
-    public IReadOnlyList<string> Sentences
-    {
-        get
-        {
-            lock (_gate)
-                return [.. _first.Select(first => $"node {first.Node} {first.What}")];
-        }
-    }
+    public IReadOnlyList<string> Sentences => [.. _first.Select(first => $"node {first.Node} {first.What}")];
 
     /// <param name="what">A sentence without its subject, which is the node.</param>
     public void Add(string node, Mistake mistake, string what)
     {
-        lock (_gate)
-        {
-            if (!_first.Exists(first => first.Node == node && first.Mistake == mistake))
-                _first.Add((node, mistake, what));
-        }
+        if (_known.TryAdd((node, mistake), true))
+            _first.Enqueue((node, what));
     }
 
     /// <summary>The mistakes of one node, as sentences without their subject.</summary>
-    public IReadOnlyList<string> Of(string node)
-    {
-        lock (_gate)
-            return [.. _first.Where(first => first.Node == node).Select(first => first.What)];
-    }
+    public IReadOnlyList<string> Of(string node) => [.. _first.Where(first => first.Node == node).Select(first => first.What)];
 
     public static string Quoted(string text) => text.Length > LongestQuote ? $"{text[..LongestQuote]}…" : text;
 }
