@@ -47,22 +47,27 @@ internal sealed class SkewedProcesses : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        using (_gate)
+            await ResetAllAsync(_changed.Where(process => process.IsAlive), process => ResetAsync(process.Pid, CancellationToken.None));
+    }
+
+    /// <summary>Corrects the clock of each process. A failure does not count if the process dies: its clock error ends with it.</summary>
+    public static async Task ResetAllAsync(IEnumerable<ProcessIdentity> processes, Func<ProcessIdentity, Task> resetAsync)
+    {
         var problems = new List<Exception>();
-        foreach (var process in _changed.Where(process => process.IsAlive))
+        foreach (var process in processes)
         {
             try
             {
-                await ResetAsync(process.Pid, CancellationToken.None);
+                await resetAsync(process);
             }
             catch (KernelException problem)
             {
-                // The clock error ends with the process.
                 if (!await process.DiesSoonAsync())
                     problems.Add(problem);
             }
         }
 
-        _gate.Dispose();
         if (problems.Count > 0)
             throw new AggregateException("some clocks could not be corrected", problems);
     }

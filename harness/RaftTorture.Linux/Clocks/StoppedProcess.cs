@@ -14,25 +14,19 @@ internal sealed class StoppedProcess : IDisposable
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(2);
 
     private readonly int _pid;
-    private readonly bool _wasStopped;
+    private bool _mustContinue;
 
-    private StoppedProcess(int pid)
-    {
-        _pid = pid;
-        _wasStopped = (ProcStat.Read(pid) ?? throw Gone(pid)).IsStopped;
-        if (!_wasStopped)
-            Signal.Stop.SendTo(pid);
-    }
+    private StoppedProcess(int pid) => _pid = pid;
 
     /// <summary>Stops the process. Returns when all its threads have stopped.</summary>
     /// <exception cref="KernelException">The process is gone, or does not stop.</exception>
     public static async Task<StoppedProcess> OfAsync(int pid, CancellationToken cancellation)
     {
         await StopLock.EnterAsync(cancellation);
-        var stopped = New(pid);
+        var stopped = new StoppedProcess(pid);
         try
         {
-            await stopped.WaitUntilStoppedAsync(cancellation);
+            await stopped.StopAsync(cancellation);
             return stopped;
         }
         catch
@@ -54,26 +48,19 @@ internal sealed class StoppedProcess : IDisposable
 
     public void Dispose()
     {
-        if (!_wasStopped)
+        if (_mustContinue)
             Signal.Continue.SendTo(_pid);
         StopLock.Leave();
     }
 
-    private static StoppedProcess New(int pid)
+    private async Task StopAsync(CancellationToken cancellation)
     {
-        try
+        if (!(ProcStat.Read(_pid) ?? throw Gone(_pid)).IsStopped)
         {
-            return new StoppedProcess(pid);
+            Signal.Stop.SendTo(_pid);
+            _mustContinue = true;
         }
-        catch
-        {
-            StopLock.Leave();
-            throw;
-        }
-    }
 
-    private async Task WaitUntilStoppedAsync(CancellationToken cancellation)
-    {
         var start = Stopwatch.GetTimestamp();
         while (!HasStopped())
         {
@@ -95,17 +82,9 @@ internal sealed class StoppedProcess : IDisposable
     private bool HasStopped(string thread) =>
         ProcStat.OfThread(_pid, thread) is not { State: not ('T' or 't' or 'Z' or 'X') };
 
-    private string[] Threads()
-    {
-        try
-        {
-            return [.. Directory.EnumerateDirectories($"/proc/{_pid}/task").Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)];
-        }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
-        {
-            throw Gone(_pid);
-        }
-    }
+    private string[] Threads() => ProcessTree.ThreadsOf(_pid) is [_, ..] threads
+        ? [.. threads.Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)]
+        : throw Gone(_pid);
 
     /// <summary>The instruction pointer of a thread: the last field of <c>syscall</c> in proc(5). Null if the thread is running, 0 if it is dead.</summary>
     private long? InstructionPointerOf(string thread)

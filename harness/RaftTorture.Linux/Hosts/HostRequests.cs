@@ -7,6 +7,7 @@ using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Firewall;
 using RaftTorture.Linux.Packets;
+using RaftTorture.Linux.Ports;
 
 namespace RaftTorture.Linux.Hosts;
 
@@ -35,21 +36,10 @@ internal sealed record InspectHost(string Address, ImmutableArray<string> Peers,
 {
     private const int DiscardPort = 9;
 
-    protected override Task<HostState> PerformAsync(KernelServices services, CancellationToken cancellation) =>
-        Task.FromResult(new HostState([.. Ports.Where(IsTaken)], [.. Peers.Where(peer => SourceFor(peer) != Address)]));
-
-    private bool IsTaken(int port)
+    protected override Task<HostState> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        try
-        {
-            socket.Bind(new IPEndPoint(IPAddress.Parse(Address), port));
-            return false;
-        }
-        catch (SocketException)
-        {
-            return true;
-        }
+        var taken = Ports.Where(port => !FindFreePorts.IsFree(IPAddress.Parse(Address), port));
+        return Task.FromResult(new HostState([.. taken], [.. Peers.Where(peer => SourceFor(peer) != Address)]));
     }
 
     private static string? SourceFor(string peer)

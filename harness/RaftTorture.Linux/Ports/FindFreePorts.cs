@@ -15,20 +15,20 @@ internal sealed record FindFreePorts(int Count, int Place) : KernelRequest<Immut
 
     protected override Task<ImmutableArray<int>> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
-        ImmutableArray<int> free =
-            [.. Enumerable.Range(0, RangeLength).Select(step => First + (Place + step) % RangeLength).Where(IsFree).Take(Count)];
+        var ports = Enumerable.Range(0, RangeLength).Select(step => First + (Place + step) % RangeLength);
+        ImmutableArray<int> free = [.. ports.Where(port => IsFree(IPAddress.Any, port)).Take(Count)];
         return free.Length == Count
             ? Task.FromResult(free)
             : throw new KernelException(
                 $"{Count} ports are needed, but only {free.Length} of those from {First} to {First + RangeLength - 1} are free");
     }
 
-    private static bool IsFree(int port)
+    public static bool IsFree(IPAddress address, int port)
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            socket.Bind(new IPEndPoint(IPAddress.Any, port));
+            socket.Bind(new IPEndPoint(address, port));
             return true;
         }
         catch (SocketException)

@@ -33,24 +33,13 @@ internal sealed class FaketimeProcesses : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        var problems = new List<Exception>();
-        foreach (var (process, change) in _changed.ToArray())
+        using var gate = _gate;
+        await SkewedProcesses.ResetAllAsync([.. _changed.Keys], async process =>
         {
-            try
-            {
-                await EndStrobeAsync(process);
-                Write(process, change.File, new FakedTime());
-            }
-            catch (KernelException problem)
-            {
-                if (!await process.DiesSoonAsync())
-                    problems.Add(problem);
-            }
-        }
-
-        _gate.Dispose();
-        if (problems.Count > 0)
-            throw new AggregateException("some clocks could not be corrected", problems);
+            var file = _changed[process].File;
+            await EndStrobeAsync(process);
+            Write(process, file, new FakedTime());
+        });
     }
 
     private async Task EndStrobeAsync(ProcessIdentity process)
