@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -87,5 +88,28 @@ internal sealed class MessageWriter<TMessage>(Stream stream)
         await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await stream.WriteAsync(line);
         await stream.FlushAsync();
+    }
+}
+
+/// <summary>All request types, found by scanning the assembly.</summary>
+internal static class RequestKinds
+{
+    public static readonly FrozenDictionary<string, Type> All = typeof(KernelRequest).Assembly.GetTypes()
+        .Where(type => type.IsSubclassOf(typeof(KernelRequest)) && !type.IsAbstract)
+        .ToFrozenDictionary(type => type.Name);
+
+    /// <exception cref="KernelException">The request type is unknown, or the JSON does not match it.</exception>
+    public static KernelRequest Read(ToAgent.Ask ask)
+    {
+        if (!All.TryGetValue(ask.Name, out var type))
+            throw new KernelException($"the agent does not know the request {ask.Name}: its version differs from that of the harness");
+        try
+        {
+            return (KernelRequest)ask.Request.Deserialize(type, AgentJson.Options)!;
+        }
+        catch (JsonException malformed)
+        {
+            throw new KernelException($"invalid request {ask.Name}: {malformed.Message}", malformed);
+        }
     }
 }

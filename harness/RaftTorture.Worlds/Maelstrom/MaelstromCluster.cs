@@ -160,8 +160,8 @@ public sealed class MaelstromCluster : ICluster
         var code = await process.Ended;
         if (process.IsSurprise(code))
         {
-            var sentence = $"node {node.Id} (pid {process.Pid}) exited unexpectedly with code {code}; {node.LogTail}";
-            _unexpectedExits.Enqueue(new NodeExit(node.Id, code, sentence) { Log = node.LastLines, Crash = node.FindCrash(code) });
+            var sentence = $"node {node.Id} (pid {process.Pid}) exited unexpectedly with code {code}; {node.Log.Tail}";
+            _unexpectedExits.Enqueue(new NodeExit(node.Id, code, sentence) { Log = node.Log.LastLines, Crash = node.Log.FindCrash(code) });
         }
     }
 
@@ -183,7 +183,7 @@ public sealed class MaelstromCluster : ICluster
 
         throw new ClusterException(
             $"all nodes are up, but none answered a client's {_rpcs.Probe.F} within {_options.ReadyPatience.TotalSeconds} s: "
-            + string.Join("; ", [(last as Completion.Fail)?.Error ?? (last as Completion.Unknown)?.Error, .. Notices, _nodes.Values.First().LogTail]));
+            + string.Join("; ", [(last as Completion.Fail)?.Error ?? (last as Completion.Unknown)?.Error, .. Notices, _nodes.Values.First().Log.Tail]));
     }
 
     private MaelstromNode[] Named(IReadOnlyList<string> ids) => [.. ids.Select(id => _nodes[id])];

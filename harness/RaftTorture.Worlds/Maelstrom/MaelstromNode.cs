@@ -30,7 +30,6 @@ internal sealed class MaelstromNode : INode, IDisposable
     private readonly MessageClient _harness;
     private readonly IRpcs _rpcs;
     private readonly ProtocolMistakes _mistakes;
-    private readonly NodeLog _log;
     private readonly string _dataDirectory;
     private OutputLines? _output;
     private NodeProcess? _process;
@@ -42,7 +41,7 @@ internal sealed class MaelstromNode : INode, IDisposable
         (Id, _options, _network, _launcher, _rpcs, _mistakes) = (id, options, network, launcher, rpcs, mistakes);
         var directory = Path.Combine(options.RunDirectory, "nodes", id);
         _dataDirectory = Directory.CreateDirectory(Path.Combine(directory, "data")).FullName;
-        _log = new NodeLog(Path.Combine(directory, "node.log"))
+        Log = new NodeLog(Path.Combine(directory, "node.log"))
         {
             Echo = line =>
             {
@@ -65,11 +64,7 @@ internal sealed class MaelstromNode : INode, IDisposable
 
     public bool IsRunning => _process is { IsAlive: true, IsPaused: false };
 
-    public string LogTail => _log.Tail;
-
-    public IReadOnlyList<string> LastLines => _log.LastLines;
-
-    public CrashReport FindCrash(int exitCode) => _log.FindCrash(exitCode);
+    public NodeLog Log { get; }
 
     /// <summary>Describes an incomplete last line of output, as a sentence without its subject; null if there is none.</summary>
     public string? Unfinished => _output?.Unfinished is { } text
@@ -95,7 +90,7 @@ internal sealed class MaelstromNode : INode, IDisposable
         var mailbox = new Mailbox();
         _network.Connect(Id, mailbox.Put);
         _ = FeedAsync(mailbox, running.StandardInput);
-        var process = _process = new NodeProcess(running, _log, ListenAsync);
+        var process = _process = new NodeProcess(running, Log, ListenAsync);
         _ = process.Ended.ContinueWith(_ => mailbox.Close(), TaskScheduler.Default);
         return process;
     }
@@ -162,11 +157,11 @@ internal sealed class MaelstromNode : INode, IDisposable
     public void Dispose()
     {
         _harness.Dispose();
-        _log.Dispose();
+        Log.Dispose();
     }
 
     /// <summary>Everything that may explain why the node does not answer.</summary>
-    private string Hints => string.Join("; ", [.. _mistakes.Of(Id).Append(Unfinished).OfType<string>().Select(mistake => $"it {mistake}"), LogTail]);
+    private string Hints => string.Join("; ", [.. _mistakes.Of(Id).Append(Unfinished).OfType<string>().Select(mistake => $"it {mistake}"), Log.Tail]);
 
     private async Task<JsonObject> AskAsync(NodeProcess process, JsonObject request, CancellationToken cancellation)
     {
@@ -225,7 +220,7 @@ internal sealed class MaelstromNode : INode, IDisposable
         if (Message.Parse(line) is not { } message || !_network.Knows(message.Src) || (message.Type == "init" && message.Src != Id))
         {
             _mistakes.Add(Id, Mistake.NoMessage, $"printed a line that is not a message from {Id}: {ProtocolMistakes.Quoted(line)}");
-            _log.Write($"-- not a message from {Id}: {line[..Math.Min(line.Length, BoundedLineReader.MaxLogBytes)]}");
+            Log.Write($"-- not a message from {Id}: {line[..Math.Min(line.Length, BoundedLineReader.MaxLogBytes)]}");
         }
         else if (!_network.Knows(message.Dest))
         {

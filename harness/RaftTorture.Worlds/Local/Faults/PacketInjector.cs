@@ -37,7 +37,7 @@ internal sealed class PacketInjector(LocalNetwork network) : IInjector
         var measurable = Measurable(packet.Links);
         if (measurable.IsEmpty)
             return new FaultEffect(false, $"a partition cuts all {packet.Links.Length} links: the fault could not be confirmed, so nothing was done");
-        network.Apply(packet);
+        network.Reshape(network.Partition, packet);
         var expected = ExpectedProbeTimes.Of(packet);
         using var probes = await LinkProbes.OpenAsync(network, measurable, cancellation);
         var seen = new List<ProbeResult>();
@@ -51,7 +51,7 @@ internal sealed class PacketInjector(LocalNetwork network) : IInjector
     {
         // With nothing to undo, the bound is that of a long delay. A tighter one would measure the machine, not a fault.
         var healed = network.Packet ?? _unconfirmedHeal ?? new Fault.Packet(network.Links, ProbeTimeoutMs, 0);
-        network.HealPacket();
+        network.Reshape(network.Partition, packet: null);
         var (measurable, expected) = (Measurable(healed.Links), ExpectedProbeTimes.Of(healed));
         using var probes = await LinkProbes.OpenAsync(network, measurable, cancellation);
         var seen = await probes.SeekAsync(expected.Bytes, expected.FastMs, expected.FastInARow, cancellation);

@@ -38,7 +38,7 @@ internal sealed class PartitionInjector(LocalNetwork network, BrokenGreetings? g
 
         var heldBefore = HeldBytes(partition);
         var appliedAt = Stopwatch.GetTimestamp();
-        network.Apply(partition);
+        network.Reshape(partition, network.Packet);
         using var fresh = await LinkProbes.OpenAsync(network, partition.Cut, cancellation);
         var halves = await Task.WhenAll(
             standing.SendAsync(1, SilenceMs, cancellation), fresh.SendAsync(1, SilenceMs, cancellation));
@@ -58,7 +58,7 @@ internal sealed class PartitionInjector(LocalNetwork network, BrokenGreetings? g
     /// <summary>Heals the partition. Confirmed if every link soon delivers a new probe, no later than the current packet fault explains.</summary>
     private async Task<FaultEffect> HealAsync(CancellationToken cancellation)
     {
-        network.HealPartition();
+        network.Reshape(partition: null, network.Packet);
         using var probes = await LinkProbes.OpenAsync(network, network.Links, cancellation);
         var seen = await probes.SeekAsync(1, OpenMs, inARow: 1, cancellation);
         return new FaultEffect(

@@ -31,7 +31,7 @@ public sealed class LinkDirectionState
     internal async Task UnblockedAsync(CancellationToken cancellation)
     {
         while (Current is { Shape.Cut: CutMode.Blackhole } silent)
-            await silent.EndedAsync(cancellation);
+            await silent.UntilAsync(ActiveShape.Never, cancellation);
     }
 }
 
@@ -39,7 +39,7 @@ public sealed class LinkDirectionState
 internal sealed class ActiveShape(LinkShape shape)
 {
     /// <summary>The departure time on a cut link.</summary>
-    private const long Never = long.MaxValue;
+    public const long Never = long.MaxValue;
 
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _line = new();
@@ -79,8 +79,6 @@ internal sealed class ActiveShape(LinkShape shape)
         return true;
     }
 
-    public Task EndedAsync(CancellationToken cancellation) => _ended.Task.WaitAsync(cancellation);
-
     private static long Ticks(double ms) => (long)(ms * Stopwatch.Frequency / 1000);
 
     private long CrossLine(long due, int bytes)
@@ -91,4 +89,29 @@ internal sealed class ActiveShape(LinkShape shape)
             return _lineFreeAt;
         }
     }
+}
+
+/// <summary>Traffic counters for one direction of a link. Thread-safe; values may be slightly out of date.</summary>
+public sealed class LinkCounters
+{
+    private long _offeredBytes;
+    private long _deliveredBytes;
+    private long _connections;
+
+    /// <summary>Bytes that the link has received from the sender.</summary>
+    public long OfferedBytes => Volatile.Read(ref _offeredBytes);
+
+    /// <summary>Bytes that the link has delivered to the receiver.</summary>
+    public long DeliveredBytes => Volatile.Read(ref _deliveredBytes);
+
+    /// <summary>Bytes received from the sender but not delivered: still held, or lost with their connection.</summary>
+    public long HeldBytes => OfferedBytes - DeliveredBytes;
+
+    public long Connections => Volatile.Read(ref _connections);
+
+    internal void Connected() => Interlocked.Increment(ref _connections);
+
+    internal void Offered(int bytes) => Interlocked.Add(ref _offeredBytes, bytes);
+
+    internal void Delivered(int bytes) => Interlocked.Add(ref _deliveredBytes, bytes);
 }

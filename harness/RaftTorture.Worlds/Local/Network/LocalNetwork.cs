@@ -41,14 +41,6 @@ internal sealed class LocalNetwork : IAsyncDisposable
     public LinkProxy this[Link link] =>
         _proxies.TryGetValue(link, out var proxy) ? proxy : throw new ArgumentException($"the cluster has no link {link}");
 
-    public void Apply(Fault.Partition partition) => Reshape(partition, Packet);
-
-    public void HealPartition() => Reshape(null, Packet);
-
-    public void Apply(Fault.Packet packet) => Reshape(Partition, packet);
-
-    public void HealPacket() => Reshape(Partition, null);
-
     /// <summary>The shape of a link under the current faults.</summary>
     public LinkShape ShapeOf(Link link)
     {
@@ -68,7 +60,8 @@ internal sealed class LocalNetwork : IAsyncDisposable
             await _proxies[link].DisposeAsync();
     }
 
-    private void Reshape(Fault.Partition? partition, Fault.Packet? packet)
+    /// <summary>Replaces both faults. Null heals one.</summary>
+    public void Reshape(Fault.Partition? partition, Fault.Packet? packet)
     {
         Partition = partition;
         Packet = packet;
