@@ -26,17 +26,19 @@ public static class MutantsCommand
             new Example("raft-torture mutants --mutant C01 E01", "Runs two of them until each is found 5 times."),
             { "Options", seed, runs, enough, seconds, randomOnly, chosen },
         };
-        command.SetAction((parsed, _) =>
+        command.SetAction(parsed =>
         {
             var limits = new KillLimits(parsed.GetValue(runs), parsed.GetValue(enough), TimeSpan.FromSeconds(parsed.GetValue(seconds)));
             var matrix = new KillMatrixRunner(MutantOptions.Among(parsed.GetValue(chosen)), parsed.GetValue(seed), limits, isGuided: !parsed.GetValue(randomOnly));
-            return Task.FromResult(Play(matrix, limits, parsed.InvocationConfiguration));
+            using var interrupt = new Interrupt("Finishing this round, then printing the results so far. Press Ctrl-C again to quit at once.");
+            var rows = matrix.Play(new Throttle(parsed.InvocationConfiguration.Error, TimeSpan.FromSeconds(2)), interrupt.Token);
+            return Report(rows, limits, interrupt.Token.IsCancellationRequested, parsed.InvocationConfiguration.Output);
         });
         command.Subcommands.Add(List());
         command.Subcommands.Add(MutantBlackBoxCommand.Create());
-        command.Subcommands.Add(MutantShrinkCommand.Create());
-        command.Subcommands.Add(MutantCauseCommand.Create());
-        command.Subcommands.Add(MutantPointsCommand.Create());
+        command.Subcommands.Add(MutantMeasurements.CreateShrink());
+        command.Subcommands.Add(MutantMeasurements.CreateCause());
+        command.Subcommands.Add(MutantMeasurements.CreatePoints());
         return command;
     }
 
@@ -65,13 +67,6 @@ public static class MutantsCommand
         mutant.Equivalent is not null ? $"{mutant.Bug} (No run can show it.)"
         : MutantCatalog.WhyHidden(mutant) is not null ? $"{mutant.Bug} (Not expected to show in a default run.)"
         : mutant.Bug;
-
-    private static int Play(KillMatrixRunner matrix, KillLimits limits, InvocationConfiguration console)
-    {
-        using var interrupt = new Interrupt("Finishing this round, then printing the results so far. Press Ctrl-C again to quit at once.");
-        var rows = matrix.Play(new Throttle(console.Error, TimeSpan.FromSeconds(2)), interrupt.Token);
-        return Report(rows, limits, interrupt.Token.IsCancellationRequested, console.Output);
-    }
 
     /// <returns>One of <see cref="ExitCode"/>.</returns>
     internal static int Report(IReadOnlyList<KillRow> rows, KillLimits limits, bool isInterrupted, TextWriter output)
