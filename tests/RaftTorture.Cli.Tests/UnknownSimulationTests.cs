@@ -150,8 +150,8 @@ public class UnknownSimulationTests
     {
         KillRow[] rows =
         [
-            KillRow.Of(null, [SeedResult.Of(correct)], [], enough: 1),
-            KillRow.Of(MutantCatalog.Find("D01"), [SeedResult.Of(mutant)], [], enough: 1),
+            new KillRow(null, [SeedResult.Of(correct)], [], Enough: 1),
+            new KillRow(MutantCatalog.Find("D01"), [SeedResult.Of(mutant)], [], Enough: 1),
         ];
         return Printed(output => MutantsCommand.Report(rows, new KillLimits(1, 1, TimeSpan.MaxValue), isInterrupted: false, output));
     }

@@ -60,13 +60,6 @@ internal static class CommonOptions
 
     public static Option<ulong> FirstSeed() => new("--seed") { HelpName = "N", Description = "The first seed. Default: 1.", DefaultValueFactory = _ => 1 };
 
-    /// <summary>Whether a guided search chooses half of the simulated runs.</summary>
-    public static Option<bool> Guided() => new("--explore-new")
-    {
-        Description = "Guide half of the runs towards protocol states that no run has reached yet. "
-            + "The same first seed gives the same search.",
-    };
-
     /// <param name="name">The option's name.</param>
     /// <param name="meaning">Its description, without the default.</param>
     /// <param name="usual">The default.</param>

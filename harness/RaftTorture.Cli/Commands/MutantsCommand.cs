@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Simulations;
 using RaftTorture.Mutants;
+using RaftTorture.Simulation.Runs;
 
 namespace RaftTorture.Cli.Commands;
 
@@ -95,12 +96,17 @@ public static class MutantsCommand
             + $"A mutant that was found {(limits.Enough == 1 ? "once" : $"{limits.Enough} times")} was not run again.");
     }
 
-    private static string Line(KillRow row) =>
-        $"| {row.Mutant?.Id ?? "none"} | {Share(row.Random)} | {100 * row.Rate:0.###} % | {Share(row.Guided)} "
-        + $"| {row.ByClients} | {row.ByInvariants} | {row.ByLiveness} | {row.ByCrashes} | {(row.MedianMs is { } ms ? $"{ms} ms" : "")} "
-        + $"| {(row.First is var (run, layer, name) ? $"{run}: {layer} {name}" : "")} | {BugOf(row.Mutant)} |";
+    private static string Line(KillRow row)
+    {
+        var layers = ((Layer[])[Layer.Client, Layer.Invariant, Layer.Liveness, Layer.Crash])
+            .Select(layer => row.Findings.Count(finding => finding.Layer == layer));
+        var median = row.Found > 0 ? $"{row.Findings.Select(finding => finding.AtMs).Order().ElementAt(row.Found / 2)} ms" : "";
+        var first = row.Findings is [var finding, ..] ? $"{finding.Run}: {finding.Layer} {finding.Name}" : "";
+        return $"| {row.Mutant?.Id ?? "none"} | {Share(row.Random)} | {100 * row.Rate():0.###} % | {Share(row.Guided)} "
+            + $"| {string.Join(" | ", layers)} | {median} | {first} | {BugOf(row.Mutant)} |";
+    }
 
-    private static string Share((int Runs, int Found) of) => $"{of.Found} of {of.Runs}";
+    private static string Share(IReadOnlyList<SeedResult> runs) => $"{runs.Count(run => run.Found is not null)} of {runs.Count}";
 
     private static string BugOf(Mutant? mutant) => mutant switch
     {

@@ -16,7 +16,11 @@ public static class SimCommand
     {
         var seed = CommonOptions.FirstSeed();
         var count = CommonOptions.AtLeastOne("--test-count", "The number of seeds to run. All CPUs are used.", 1, "runs nothing");
-        var exploresNew = CommonOptions.Guided();
+        var exploresNew = new Option<bool>("--explore-new")
+        {
+            Description = "Guide half of the runs towards protocol states that no run has reached yet. "
+                + "The same first seed gives the same search.",
+        };
         var points = new Option<bool>("--points")
         {
             Description = "Inject a fault at every write, fsync, rename and message of three short runs. "
@@ -41,32 +45,35 @@ public static class SimCommand
             if (result.GetValue(points) && result.GetValue(coverage))
                 result.AddError("--points and --coverage cannot be combined: give one of them");
         });
-        command.SetAction((parsed, _) =>
+        command.SetAction(parsed =>
         {
-            var broken = MutantCatalog.Find(parsed.GetValue(mutant));
-            if (parsed.GetValue(points))
-            {
-                int? most = parsed.GetResult(count) is { Implicit: false } ? parsed.GetValue(count) : null;
-                return Task.FromResult(SimulatedPoints.Play(parsed.GetValue(seed), most, broken, parsed.GetValue(verbose), parsed.InvocationConfiguration));
-            }
-
-            var (first, runs, console) = (parsed.GetValue(seed), parsed.GetValue(count), parsed.InvocationConfiguration);
+            var (first, runs, broken) = (parsed.GetValue(seed), parsed.GetValue(count), MutantCatalog.Find(parsed.GetValue(mutant)));
+            var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
             var (hooks, tally) = (MutantCatalog.HooksOf(broken), parsed.GetValue(coverage) ? new CoverageTally() : null);
-            var exitCode = parsed.GetValue(exploresNew) ? Explore(first, runs, broken, tally, console)
-                : runs > 1 ? Sweep(first, runs, broken, tally, console)
-                : Report(SeedSweep.Run(SwarmPlanGenerator.Of(first), hooks, tally), broken, parsed.GetValue(verbose), console.Output);
-            tally?.Write(console.Output);
-            return Task.FromResult(exitCode);
+            var exitCode = runs == 1 && !parsed.GetValue(points) && !parsed.GetValue(exploresNew)
+                ? Report(Play(0), broken, parsed.GetValue(verbose), output)
+                : Sweep();
+            tally?.Write(output);
+            return exitCode;
+
+            RunResult Play(int i) => SimulatedSweep.Run(SwarmPlanGenerator.Of(first + (ulong)i), hooks, tally);
+
+            int Sweep()
+            {
+                using var interrupt = new Interrupt("Stopping, and printing the findings so far. Press Ctrl-C again to quit at once.");
+                if (parsed.GetValue(points))
+                {
+                    int? most = parsed.GetResult(count) is { Implicit: false } ? runs : null;
+                    return new StrikeReport(first, broken, output).Run(most, parsed.GetValue(verbose), error, interrupt.Token);
+                }
+                var progress = new Throttle(error, TimeSpan.FromSeconds(2));
+                if (parsed.GetValue(exploresNew))
+                    return Report(GuidedSweep.Play(first, runs, hooks, tally, progress, interrupt.Token), broken, output);
+                var results = SimulatedSweep.Play(runs, "seeds run", Play, (_, run) => SeedResult.Of(run), progress, interrupt.Token);
+                return Report(results, runs, broken, output);
+            }
         });
         return command;
-    }
-
-    private static int Explore(ulong seed, int count, Mutant? mutant, CoverageTally? tally, InvocationConfiguration console)
-    {
-        using var interrupt = new Interrupt("Stopping, and printing the findings so far. Press Ctrl-C again to quit at once.");
-        var progress = new Throttle(console.Error, TimeSpan.FromSeconds(2));
-        var result = GuidedSweep.Play(seed, count, MutantCatalog.HooksOf(mutant), tally, progress, interrupt.Token);
-        return Report(result, mutant, console.Output);
     }
 
     /// <summary>Prints the result of a guided search, and writes a plan for each kind of problem.</summary>
@@ -90,14 +97,6 @@ public static class SimCommand
         if (count.Played < count.Wanted)
             output.WriteLine($"interrupted: {count.Wanted - count.Played} plans were not run");
         return ExitCode.Of(count.Validity);
-    }
-
-    private static int Sweep(ulong first, int count, Mutant? mutant, CoverageTally? tally, InvocationConfiguration console)
-    {
-        using var interrupt = new Interrupt("Stopping, and printing the findings so far. Press Ctrl-C again to quit at once.");
-        var progress = new Throttle(console.Error, TimeSpan.FromSeconds(2));
-        var results = SeedSweep.Play(first, count, MutantCatalog.HooksOf(mutant), tally, progress, interrupt.Token);
-        return Report(results, count, mutant, console.Output);
     }
 
     /// <summary>Prints the results of seeds.</summary>

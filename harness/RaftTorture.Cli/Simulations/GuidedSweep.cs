@@ -1,4 +1,5 @@
 using RaftTorture.Replica;
+using RaftTorture.Running;
 using RaftTorture.Simulation.Guided;
 using RaftTorture.Simulation.Runs;
 
@@ -22,7 +23,7 @@ internal static class GuidedSweep
         {
             var plans = search.Draw(Math.Min(GuidedSearch.PlansPerRound, count - result.Count.Played));
             var round = new (RunResult Run, ReachedStates Reached)[plans.Count];
-            Parallel.For(0, plans.Count, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, i =>
+            AllCores.ForEach(plans.Count, i =>
             {
                 var coverage = tally is null ? null : new Coverage(plans[i]);
                 round[i] = GuidedSearch.Play(plans[i], hooks, coverage);

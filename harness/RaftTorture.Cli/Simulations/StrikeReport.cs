@@ -1,6 +1,7 @@
 using RaftTorture.Mutants;
 using RaftTorture.Scenarios.Faults.Points;
 using RaftTorture.Simulation.Points;
+using RaftTorture.Simulation.Runs;
 
 namespace RaftTorture.Cli.Simulations;
 
@@ -12,8 +13,36 @@ namespace RaftTorture.Cli.Simulations;
 /// <param name="output">Receives the lines.</param>
 internal sealed class StrikeReport(ulong seed, Mutant? mutant, TextWriter output)
 {
+    /// <summary>Runs <c>raft-torture sim --points</c>: injects a fault at every disk call and message.</summary>
+    /// <param name="most">The number of strikes; null for all.</param>
+    /// <param name="isVerbose">Whether to list each point, and each strike with a finding.</param>
+    /// <returns>One of <see cref="ExitCode"/>.</returns>
+    public int Run(int? most, bool isVerbose, TextWriter error, CancellationToken interrupt)
+    {
+        var hooks = MutantCatalog.HooksOf(mutant);
+        PointRecording[] recordings = [.. PointScene.All.Select(scene => PointRecording.Of(scene, seed, hooks))];
+        if (recordings.MaxBy(recording => recording.Run.Validity) is { Run: { Problem: { } problem } run, Scene: var scene })
+        {
+            output.WriteLine(run.Finding is { } finding
+                ? $"the recorded run has a finding without any injected fault: {problem}, at {finding.AtMs} ms"
+                : $"the recorded run is {problem}");
+            output.WriteLine($"  repeat: {CommandFor("replay", run.Hash, scene.TextOf(PointStrike.None))}");
+            return ExitCode.Of(run.Validity);
+        }
+
+        var all = PointStrike.Of(recordings);
+        var strikes = all[..Math.Min(all.Length, most ?? all.Length)];
+        error.WriteLine($"{strikes.Length:N0} strikes at {recordings.Sum(recording => recording.Points.Length):N0} points");
+        var results = SimulatedSweep.Play(
+            strikes.Length, "strikes", i => SimulatedRun.Of(strikes[i].Plan(), hooks), (i, run) => StrikeResult.Of(strikes[i], run),
+            new Throttle(error, TimeSpan.FromSeconds(2)), interrupt);
+        WriteTable([.. recordings.SelectMany(recording => recording.Points)], results, isVerbose);
+        output.WriteLine();
+        return WriteResult(results, strikes.Length, all.Length, isVerbose);
+    }
+
     /// <summary>A line for each step, or for each of its points.</summary>
-    public void WriteTable(IReadOnlyList<PassedPoint> points, IReadOnlyList<StrikeResult> results, bool isVerbose)
+    private void WriteTable(IReadOnlyList<PassedPoint> points, IReadOnlyList<StrikeResult> results, bool isVerbose)
     {
         output.WriteLine("step         passed  strikes  findings");
         foreach (var step in points.GroupBy(point => point.Step).OrderBy(step => PointScene.StepByStep.StartOf(step.Key)))
@@ -52,7 +81,7 @@ internal sealed class StrikeReport(ulong seed, Mutant? mutant, TextWriter output
     }
 
     /// <param name="command">A command that takes a simulated run, such as <c>replay</c>.</param>
-    public string CommandFor(string command, ulong hash, string strike) =>
+    private string CommandFor(string command, ulong hash, string strike) =>
         $"raft-torture {command} {seed}@{hash:x16} --strike '{strike}'{(mutant is null ? "" : $" --mutant {mutant.Id}")}";
 
     private void WriteRow(string step, int passed, IEnumerable<StrikeResult> results, string point = "")
@@ -60,4 +89,15 @@ internal sealed class StrikeReport(ulong seed, Mutant? mutant, TextWriter output
         var (strikes, findings) = (results.Count(), results.Count(result => result.Found is not null));
         output.WriteLine($"{step,-11}{passed,8}{strikes,9}{findings,10}  {point}".TrimEnd());
     }
+}
+
+/// <summary>The part of a strike's run that is kept when there are thousands.</summary>
+/// <param name="Hash">The hash of the run.</param>
+/// <param name="Found">The finding; null if there is none.</param>
+/// <param name="Sentence">Describes the finding, or why the run is unknown; null if it is valid.</param>
+internal sealed record StrikeResult(PointStrike Strike, ulong Hash, Signature? Found, string? Sentence)
+{
+    public bool IsUnknown => Found is null && Sentence is not null;
+
+    public static StrikeResult Of(PointStrike strike, RunResult run) => new(strike, run.Hash, run.Finding?.Signature, run.Problem);
 }

@@ -1,40 +1,39 @@
+using System.Diagnostics;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Replica;
 using RaftTorture.Simulation.Runs;
 
 namespace RaftTorture.Cli.Simulations;
 
-/// <summary>Runs many seeds on all cores. The results do not depend on the number of cores.</summary>
-internal static class SeedSweep
+/// <summary>Simulates many runs on all cores. The results do not depend on the number of cores.</summary>
+internal static class SimulatedSweep
 {
-    /// <param name="first">The first seed.</param>
-    /// <param name="count">The number of seeds.</param>
-    /// <param name="hooks">The nodes' behaviour: correct, or that of a mutant.</param>
-    /// <param name="tally">Receives the coverage of each run; null if it is not wanted.</param>
-    /// <param name="progress">Receives the progress.</param>
+    /// <summary>Starts the runs in order, so that the most promising ones have run if there is an interrupt.</summary>
+    /// <param name="what">What the progress calls the runs, in the plural.</param>
     /// <param name="interrupt">No run starts after this.</param>
-    /// <returns>A result for each seed that was run, in the order of the seeds.</returns>
-    public static IReadOnlyList<SeedResult> Play(
-        ulong first, int count, ReplicaHooks hooks, CoverageTally? tally, Throttle progress, CancellationToken interrupt)
+    /// <returns>What is kept of each run that was started, in the same order.</returns>
+    public static IReadOnlyList<T> Play<T>(
+        int count, string what, Func<int, RunResult> play, Func<int, RunResult, T> keep, Throttle progress, CancellationToken interrupt)
     {
-        var results = new SeedResult?[count];
+        var results = new T?[count];
         var (played, found) = (0, 0);
-        Parallel.For(0, count, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, (i, loop) =>
+        var watch = Stopwatch.StartNew();
+        ParallelFirst.Until(interrupt)(count, i =>
         {
-            if (interrupt.IsCancellationRequested)
-            {
-                loop.Stop();
-                return;
-            }
-
-            results[i] = SeedResult.Of(Run(SwarmPlanGenerator.Of(first + (ulong)i), hooks, tally));
-            Interlocked.Increment(ref played);
-            if (results[i]!.Found is not null)
+            var run = play(i);
+            results[i] = keep(i, run);
+            if (run.Finding is not null)
                 Interlocked.Increment(ref found);
-            progress.Tell(() => $"{played:N0} of {count:N0} seeds run, {found:N0} with a finding");
+            var done = Interlocked.Increment(ref played);
+            var left = watch.Elapsed * ((double)(count - done) / done);
+            progress.Tell(() => $"{done:N0} of {count:N0} {what}, {found:N0} with a finding; {Left(left)}");
+            return false; // Never a match, so that all runs are executed.
         });
-        return [.. results.OfType<SeedResult>()];
+        return [.. results.OfType<T>()];
     }
+
+    private static string Left(TimeSpan time) =>
+        time.TotalSeconds < 90 ? $"about {time.TotalSeconds:0} s left" : $"about {time.TotalMinutes:0} min left";
 
     /// <summary>Runs a plan, and adds what it has reached to the tally, if there is one.</summary>
     public static RunResult Run(RunPlan plan, ReplicaHooks hooks, CoverageTally? tally)
@@ -81,4 +80,29 @@ internal sealed record SweepCount(int Wanted, int Played, int Failed, int Unknow
     /// <param name="ofFindings">More about the findings.</param>
     public string Describe(string what, string ofFindings = "") =>
         $"{Failed} of {Played} {what} have a finding{ofFindings}{(Unknown > 0 ? $", {Unknown} unknown" : "")}";
+}
+
+/// <summary>Counts the runs that reached each limit and rare branch. Thread-safe.</summary>
+internal sealed class CoverageTally
+{
+    private static readonly CoverageGoal[] Goals = Enum.GetValues<CoverageGoal>();
+
+    private readonly int[] _runs = new int[Goals.Length];
+
+    public void Add(Coverage run)
+    {
+        foreach (var goal in run.Reached)
+            Interlocked.Increment(ref _runs[(int)goal]);
+    }
+
+    public void Write(TextWriter output)
+    {
+        output.WriteLine();
+        output.WriteLine("   runs  reached");
+        foreach (var goal in Goals.Where(goal => _runs[(int)goal] > 0))
+            output.WriteLine($"{_runs[(int)goal],7}  {Coverage.Describe(goal)}");
+
+        foreach (var goal in Goals.Where(goal => _runs[(int)goal] == 0))
+            output.WriteLine($"  never  {Coverage.Describe(goal)}");
+    }
 }
