@@ -42,28 +42,20 @@ public static class CauseCommand
         };
         run.AddTo(command);
         command.Add("Options", page);
-        command.SetAction((parsed, _) =>
+        command.SetAction(parsed =>
         {
             var recorded = run.Read(parsed);
             var path = parsed.GetValue(page) ?? $"cause-{recorded.FileName}.html";
-            return Task.FromResult(Explain(recorded, Path.GetFullPath(path), parsed.InvocationConfiguration));
+            return Explain(recorded, Path.GetFullPath(path), parsed.InvocationConfiguration);
         });
         return command;
     }
 
     private static int Explain(RecordedRun recorded, string path, InvocationConfiguration console)
     {
-        var failing = SimulatedRun.Of(recorded.Plan, recorded.Hooks);
-        var difference = recorded.WhyAnother(failing);
-        if (difference is not null)
-            Failure.Say(difference, console.Error);
-        if (failing.Finding is null)
-        {
-            console.Output.WriteLine($"this run has no finding, and so no cause: {recorded.Title}");
-            if (failing.Problem is { } unknown)
-                console.Output.WriteLine(unknown);
-            return difference is null ? ExitCode.Of(failing.Validity) : ExitCode.Unknown;
-        }
+        var (failing, exitCode) = recorded.Reproduce("and so no cause", console.Output, console.Error);
+        if (failing is null)
+            return exitCode;
 
         OutputFile.Page.Demand(path);
         using var interrupt = new Interrupt("Stopping. Press Ctrl-C again to quit at once.");

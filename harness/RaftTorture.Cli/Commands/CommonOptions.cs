@@ -1,6 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
-using System.Globalization;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Commands;
@@ -33,50 +31,40 @@ internal static class CommonOptions
     };
 
     /// <summary>The number of concurrent runs; null for as many as the machine can handle.</summary>
-    public static Option<int?> Jobs()
+    public static Option<int?> Jobs() => new Option<int?>("--jobs", "-j")
     {
-        var option = new Option<int?>("--jobs", "-j")
-        {
-            HelpName = "N",
-            Description = "The maximum number of parallel runs. Default: as many as the machine can handle, estimated from the first run.",
-        };
-        option.Validators.Add(result =>
-        {
-            if (result.Typed() is { } number and < 1)
-                result.AddError($"--jobs {number} runs nothing: give 1 or more");
-        });
-        return option;
-    }
+        HelpName = "N",
+        Description = "The maximum number of parallel runs. Default: as many as the machine can handle, estimated from the first run.",
+    }.Within(1, int.MaxValue, "runs nothing: give 1 or more");
 
-    /// <summary>The time limit of a command that can resume, in minutes.</summary>
-    /// <param name="meaning">Its description, without the default.</param>
-    public static Option<double> Budget(string meaning, double minutes) =>
-        new("--budget") { HelpName = "MIN", Description = $"{meaning} Default: {minutes}.", DefaultValueFactory = _ => minutes };
+    public static Option<string?> NodeBinary() =>
+        new("--node-binary") { HelpName = "PATH", Description = "Another build of the reference node: an executable or a .NET assembly." };
+
+    public static Option<double> Budget(string meaning, double minutes) => WithDefault("--budget", "MIN", meaning, minutes);
 
     /// <exception cref="PlanException">The budget is negative, or longer than a year.</exception>
     public static TimeSpan Minutes(this ParseResult parsed, Option<double> budget) => parsed.GetValue(budget) is >= 0 and <= 525_600
         ? TimeSpan.FromMinutes(parsed.GetValue(budget))
         : throw new PlanException($"--budget {parsed.GetValue(budget)} is out of range: give minutes from 0 up to a year");
 
-    public static Option<ulong> FirstSeed() => new("--seed") { HelpName = "N", Description = "The first seed. Default: 1.", DefaultValueFactory = _ => 1 };
+    public static Option<ulong> FirstSeed() => WithDefault("--seed", "N", "The first seed.", 1UL);
 
-    /// <param name="name">The option's name.</param>
     /// <param name="meaning">Its description, without the default.</param>
-    /// <param name="usual">The default.</param>
-    /// <param name="whyNot">What is wrong with a smaller number, as in "--test-count 0 runs nothing".</param>
-    public static Option<int> AtLeastOne(string name, string meaning, int usual, string whyNot)
+    public static Option<T> WithDefault<T>(string name, string unit, string meaning, T usual) =>
+        new(name) { HelpName = unit, Description = $"{meaning} Default: {usual}.", DefaultValueFactory = _ => usual };
+
+    public static Option<int> AtLeastOne(string name, string meaning, int usual, string whyNot) =>
+        WithDefault(name, "N", meaning, usual).Within(1, int.MaxValue, whyNot);
+
+    /// <summary>Rejects whole numbers outside a range. It reads the raw value, because validators run before non-numbers are rejected.</summary>
+    /// <param name="whyNot">What is wrong with such a number, as in "--test-count 0 runs nothing".</param>
+    public static Option<T> Within<T>(this Option<T> option, int min, int max, string whyNot)
     {
-        var option = new Option<int>(name) { HelpName = "N", Description = $"{meaning} Default: {usual}.", DefaultValueFactory = _ => usual };
         option.Validators.Add(result =>
         {
-            if (result.Typed() is { } number and < 1)
-                result.AddError($"{name} {number} {whyNot}");
+            if (result.Tokens is [var token] && int.TryParse(token.Value, out var number) && (number < min || number > max))
+                result.AddError($"{option.Name} {number} {whyNot}");
         });
         return option;
     }
-
-    /// <summary>Reads an option's raw value. Validators need this, because they run before the parser rejects non-numbers.</summary>
-    /// <returns>The whole number that was typed; null if there is none.</returns>
-    public static int? Typed(this OptionResult result) =>
-        result.Tokens is [var token] && int.TryParse(token.Value, NumberStyles.Integer, CultureInfo.InvariantCulture, out var number) ? number : null;
 }

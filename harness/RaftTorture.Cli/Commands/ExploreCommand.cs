@@ -18,12 +18,7 @@ public static class ExploreCommand
             HelpName = "NAME",
             Description = $"The model to search: {string.Join(", ", ModelBoundsCatalog.All.Select(world => world.Name))}. Default: all, one after the other.",
         };
-        var seconds = new Option<int>("--time-limit")
-        {
-            HelpName = "S",
-            Description = "The time limit for each model, in seconds. Default: 60.",
-            DefaultValueFactory = _ => 60,
-        };
+        var seconds = CommonOptions.WithDefault("--time-limit", "S", "The time limit for each model, in seconds.", 60);
         var depth = new Option<int>("--depth") { HelpName = "N", Description = "The maximum number of steps from the start. Default: no limit.", DefaultValueFactory = _ => int.MaxValue };
         name.AcceptOnlyFromAmong([.. ModelBoundsCatalog.All.Select(world => world.Name)]);
         var bounds = ModelBound.All();
@@ -120,11 +115,6 @@ internal sealed record ModelBound(Option<int?> Option, Func<ModelBounds, int, Mo
     private static ModelBound Of(string name, string what, int least, int most, Func<ModelBounds, int, ModelBounds> with)
     {
         var option = new Option<int?>(name) { HelpName = "N", Description = $"{what}, from {least} to {most}." };
-        option.Validators.Add(result =>
-        {
-            if (result.Typed() is { } value && (value < least || value > most))
-                result.AddError($"{name} {value} is not between {least} and {most}");
-        });
-        return new ModelBound(option, with);
+        return new ModelBound(option.Within(least, most, $"is not between {least} and {most}"), with);
     }
 }

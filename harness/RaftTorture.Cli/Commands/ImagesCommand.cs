@@ -10,7 +10,7 @@ public static class ImagesCommand
 {
     public static Command Create()
     {
-        var nodeBinary = new Option<string?>("--node-binary") { HelpName = "PATH", Description = "Another build of the node: an executable or a .NET assembly." };
+        var nodeBinary = CommonOptions.NodeBinary();
         var command = new DocumentedCommand(
             "images", "Build the images for `run --world docker` in advance. If no registry is reachable, "
                 + "they are built from programs installed on this machine.")

@@ -14,12 +14,7 @@ public static class MergeCommand
     public static Command Create()
     {
         var parts = new Argument<string[]>("directories") { HelpName = "DIR", Description = "The directories of the shards, in any order.", Arity = ArgumentArity.OneOrMore };
-        var target = new Option<string>("--out")
-        {
-            HelpName = "DIR",
-            Description = "The directory for the merged results. Default: merged.",
-            DefaultValueFactory = _ => "merged",
-        };
+        var target = CommonOptions.WithDefault("--out", "DIR", "The directory for the merged results.", "merged");
         var trend = CommonOptions.Trend("none");
         var command = new DocumentedCommand("merge", "Merge the results of a campaign's shards, as if it had run on one machine.")
         {

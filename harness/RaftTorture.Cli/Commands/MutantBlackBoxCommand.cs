@@ -27,8 +27,7 @@ internal sealed class MutantBlackBoxCommand
 
     private readonly PlanOption[] _planOptions = [.. PlanOptions.Create().Where(each => PlanFlags.Contains(each.Option.Name))];
     private readonly Option<string[]> _mutants = MutantOptions.Several();
-    private readonly Option<long> _seed =
-        new("--seed") { HelpName = "N", Description = "The first seed. Default: 1.", DefaultValueFactory = _ => 1 };
+    private readonly Option<long> _seed = CommonOptions.WithDefault("--seed", "N", "The first seed.", 1L);
     private readonly Option<int> _runs = CommonOptions.AtLeastOne("--test-count",
         "The maximum number of runs for each mutant.", 1, "runs nothing");
     private readonly Option<int> _jobs = CommonOptions.AtLeastOne("--jobs", "The number of parallel runs.", 2, "runs nothing");

@@ -305,11 +305,11 @@ internal static class PlanOptions
             "Check the history during the run. At the first violation, heal the faults, run the final checks and write the report.",
             (plan, stops) => plan with { StopAtViolation = stops });
         yield return Of<double>(
-            heading, ["--check-time-limit", "--deadline"], "S",
+            heading, ["--check-time-limit"], "S",
             $"The time limit for the checkers, in seconds. Default: {Defaults.CheckSeconds}.",
             (plan, seconds) => plan with { CheckSeconds = seconds });
         yield return Of<long>(
-            heading, ["--check-memory", "--memory"], "BYTES",
+            heading, ["--check-memory"], "BYTES",
             $"The memory limit for one search of a checker. Default: {Defaults.CheckBytes}.",
             (plan, bytes) => plan with { CheckBytes = bytes });
     }

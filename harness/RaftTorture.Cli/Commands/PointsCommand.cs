@@ -18,20 +18,11 @@ public sealed class PointsCommand
     private readonly Option<double> _budget = CommonOptions.Budget(
         "The total time limit in minutes. The most promising crash points are tested first.", 60);
 
-    private readonly Option<int> _minCoverage = new("--min-coverage")
-    {
-        HelpName = "PERCENT",
-        Description = "The percentage of the crash tests that must have run within the budget, or the verdict is unknown. Default: 100.",
-        DefaultValueFactory = _ => 100,
-    };
+    private readonly Option<int> _minCoverage = CommonOptions.WithDefault(
+        "--min-coverage", "PERCENT", "The percentage of the crash tests that must have run within the budget, or the verdict is unknown.", 100);
 
-    private readonly Option<long> _seed = new("--seed")
-    {
-        HelpName = "N",
-        Description = "The seed for the client workload. Default: 1.",
-        DefaultValueFactory = _ => 1,
-    };
-    private readonly Option<string?> _nodeBinary = new("--node-binary") { HelpName = "PATH", Description = "Another build of the reference node." };
+    private readonly Option<long> _seed = CommonOptions.WithDefault("--seed", "N", "The seed for the client workload.", 1L);
+    private readonly Option<string?> _nodeBinary = CommonOptions.NodeBinary();
     private readonly Option<bool> _stops = new("--stop-at-violation") { Description = "Stop at the first violation." };
     private readonly Option<bool> _list = new("--list") { Description = "List the crash points without testing them." };
 

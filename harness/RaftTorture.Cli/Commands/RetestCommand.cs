@@ -30,12 +30,7 @@ public sealed class RetestCommand
             + "Findings from real-time tests take minutes to replay, so they are saved only if you name them.",
     };
 
-    private readonly Option<double> _budget = new("--budget")
-    {
-        HelpName = "MIN",
-        Description = $"The time limit in minutes. Default: {Retest.DefaultMinutes}.",
-        DefaultValueFactory = _ => Retest.DefaultMinutes,
-    };
+    private readonly Option<double> _budget = CommonOptions.Budget("The time limit in minutes.", Retest.DefaultMinutes);
 
     public static Command Create()
     {

@@ -35,7 +35,7 @@ public static class RunCommand
 
     private static DocumentedCommand Create(PlanArgumentParser flags)
     {
-        var testCount = new Option<int>("--test-count") { HelpName = "N", Description = "The number of runs, each with the next seed. Default: 1.", DefaultValueFactory = _ => 1 };
+        var testCount = CommonOptions.WithDefault("--test-count", "N", "The number of runs, each with the next seed.", 1);
         var store = CommonOptions.Store();
         var jobs = CommonOptions.Jobs();
         var target = new Option<string?>("--out")
@@ -45,7 +45,7 @@ public static class RunCommand
         };
         var noReport = new Option<bool>("--no-report") { Description = "Do not write report.html." };
         var details = new Option<bool>("--details") { Description = "Also print each check, and each situation with its result." };
-        var nodeBinary = new Option<string?>("--node-binary") { HelpName = "PATH", Description = "Another build of the node: an executable or a .NET assembly." };
+        var nodeBinary = CommonOptions.NodeBinary();
         var otherNodeBinary = new Option<string?>("--other-node-binary") { HelpName = "PATH", Description = "A second version of the node. The fault `restart` then switches between the two." };
         var nodeImage = new Option<string?>("--node-image")
         {

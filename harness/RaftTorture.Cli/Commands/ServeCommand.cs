@@ -12,12 +12,9 @@ public static class ServeCommand
     public static Command Create()
     {
         var store = CommonOptions.Store();
-        var port = new Option<int>("--port", "-p") { HelpName = "PORT", Description = "The port on 127.0.0.1; 0 for any free one. Default: 8080.", DefaultValueFactory = _ => 8080 };
-        port.Validators.Add(result =>
-        {
-            if (result.Typed() is { } number and (< 0 or > 65535))
-                result.AddError($"--port {number} is not a port: give 0 to 65535");
-        });
+        var port = CommonOptions.WithDefault("--port", "PORT", "The port on 127.0.0.1; 0 for any free one.", 8080)
+            .Within(0, 65535, "is not a port: give 0 to 65535");
+        port.Aliases.Add("-p");
         var command = new DocumentedCommand("serve", "Show all runs and their files in a browser, on this machine only.")
         {
             new Example("raft-torture serve --port 8000", "Shows ./store at http://127.0.0.1:8000."),

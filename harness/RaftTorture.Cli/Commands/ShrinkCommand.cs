@@ -113,17 +113,9 @@ public static class ShrinkCommand
 
     private static int Shrink(RecordedRun recorded, string path, TextWriter output, TextWriter error)
     {
-        var failing = SimulatedRun.Of(recorded.Plan, recorded.Hooks);
-        var difference = recorded.WhyAnother(failing);
-        if (difference is not null)
-            Failure.Say(difference, error);
-        if (failing.Finding is not { } finding)
-        {
-            output.WriteLine($"this run has no finding, so there is nothing to shrink: {recorded.Title}");
-            if (failing.Problem is { } unknown)
-                output.WriteLine(unknown);
-            return difference is null ? ExitCode.Of(failing.Validity) : ExitCode.Unknown;
-        }
+        var (failing, exitCode) = recorded.Reproduce("so there is nothing to shrink", output, error);
+        if (failing?.Finding is not { } finding)
+            return exitCode;
 
         OutputFile.Plan.Demand(path);
         output.WriteLine($"{finding.Signature} at {finding.AtMs} ms, with {RunSize.Of(failing)}");

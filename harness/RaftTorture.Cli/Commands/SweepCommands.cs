@@ -62,7 +62,7 @@ public static class SweepCommands
         var seed = new Option<long?>("--seed") { HelpName = "N", Description = $"{seedDescription} Default: 1." };
         var (store, jobs) = (CommonOptions.Store(), CommonOptions.Jobs());
         jobs.Description = "The maximum number of parallel clusters. Default: the number of CPUs plus two, if memory allows.";
-        var nodeBinary = new Option<string?>("--node-binary") { HelpName = "PATH", Description = "Another build of the reference node." };
+        var nodeBinary = CommonOptions.NodeBinary();
         var system = AddSystemArgument(command);
         command.Add("Options", flags.Select(each => Find(each.Flag)));
         command.Add("Options", jobs, seed, store, nodeBinary);

@@ -16,12 +16,7 @@ public sealed class ValidateCommand
 {
     internal const string MethodCommand = "validate-case", TrendCommand = "check-trend";
 
-    private readonly Option<double> _budget = new("--budget")
-    {
-        HelpName = "MIN",
-        Description = $"The total time limit in minutes. Default: {Validation.DefaultMinutes}.",
-        DefaultValueFactory = _ => Validation.DefaultMinutes,
-    };
+    private readonly Option<double> _budget = CommonOptions.Budget("The total time limit in minutes.", Validation.DefaultMinutes);
 
     private readonly Option<long?> _seed = new("--seed")
     {
@@ -58,8 +53,7 @@ public sealed class ValidateCommand
     internal static Command CreateMethod()
     {
         var path = new Argument<string>("directory");
-        var command = new Command(MethodCommand, "Run the validation case that is stored in a directory.") { path };
-        command.Hidden = true;
+        var command = new Command(MethodCommand, "Run the validation case that is stored in a directory.") { Arguments = { path }, Hidden = true };
         command.SetAction(async parsed =>
         {
             var files = RunDirectory.Open(parsed.GetRequiredValue(path));
@@ -79,8 +73,7 @@ public sealed class ValidateCommand
     internal static Command CreateTrendCheck()
     {
         var path = new Argument<string>("file");
-        var command = new Command(TrendCommand, "Refuse a trend file that is damaged.") { path };
-        command.Hidden = true;
+        var command = new Command(TrendCommand, "Refuse a trend file that is damaged.") { Arguments = { path }, Hidden = true };
         command.SetAction(parsed => { TrendFile.Read(parsed.GetRequiredValue(path)); });
         return command;
     }

@@ -115,6 +115,23 @@ internal sealed record RecordedRun(RunPlan Plan, Mutant? Mutant, ulong? Hash)
 
     public ReplicaHooks Hooks => MutantCatalog.HooksOf(Mutant);
 
+    /// <summary>Repeats the run for a command that needs its finding. If it has none, says so.</summary>
+    /// <param name="consequence">Continues the sentence "this run has no finding".</param>
+    /// <returns>The run with its finding, or else null and one of <see cref="ExitCode"/>.</returns>
+    public (RunResult? Failing, int ExitCode) Reproduce(string consequence, TextWriter output, TextWriter error)
+    {
+        var run = SimulatedRun.Of(Plan, Hooks);
+        var difference = WhyAnother(run);
+        if (difference is not null)
+            Failure.Say(difference, error);
+        if (run.Finding is not null)
+            return (run, ExitCode.Invalid);
+        output.WriteLine($"this run has no finding, {consequence}: {Title}");
+        if (run.Problem is { } unknown)
+            output.WriteLine(unknown);
+        return (null, difference is null ? ExitCode.Of(run.Validity) : ExitCode.Unknown);
+    }
+
     /// <summary>Why a run differs from the recorded one; null if it does not, or if the hash is not known.</summary>
     public string? WhyAnother(RunResult run)
     {
