@@ -56,7 +56,7 @@ public class ProgressTests
         _time.Advance(TimeSpan.FromSeconds(1));
 
         Assert.That(
-            PlainProgress.Line(meter.Read()),
+            ProgressView.Line(meter.Read()),
             Is.EqualTo("1 s faults, 1 ops/s, p50 2 ms p99 2 ms, 1 ok 0 fail 0 info, n3 leads term 4, kill n1"));
     }
 

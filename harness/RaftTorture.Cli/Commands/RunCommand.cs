@@ -86,7 +86,9 @@ public static class RunCommand
                 Programs = programs,
                 WritesReport = _ => !parsed.GetValue(noReport),
             };
-            var count = TestCount(parsed.GetValue(testCount));
+            var count = parsed.GetValue(testCount);
+            if (count < 1)
+                throw new PlanException($"--test-count {count} runs nothing: give 1 or more");
             if (parsed.GetValue(target) is { } path)
             {
                 run = count == 1
@@ -105,9 +107,6 @@ public static class RunCommand
         });
         return command;
     }
-
-    private static int TestCount(int count) =>
-        count > 0 ? count : throw new PlanException($"--test-count {count} runs nothing: give 1 or more");
 
     /// <summary>A run that cannot be completed does not end the batch, and does not hide what other runs found.</summary>
     /// <param name="trials">How many trials of a sweep run at once; null for its default.</param>
@@ -179,7 +178,7 @@ public static class RunCommand
         }).RunAsync(interrupt);
         await Task.WhenAny(running, started.Task);
         if (started.Task.IsCompleted)
-            await ProgressView.For(console).ShowUntilAsync(running, await started.Task);
+            await ProgressView.ShowUntilAsync(console, running, await started.Task);
         foreach (var report in held)
             report();
         return await running;
