@@ -1,10 +1,14 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
+using System.Diagnostics;
 using RaftTorture.Docker;
 using RaftTorture.Docker.Helper;
 using RaftTorture.Docker.Leftovers;
 using RaftTorture.Docker.Networks;
 using RaftTorture.Docker.Nodes;
 using RaftTorture.Linux;
+using RaftTorture.Linux.Agent;
+using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
@@ -25,10 +29,10 @@ public static class WorldChecks
     {
         var node = await NodeAsync();
         return [.. await Task.WhenAll(
-            LocalCheck.RunAsync(node, cancellation),
-            NetnsCheck.RunAsync(node, cancellation),
-            DockerCheck.RunAsync(node, cancellation),
-            Task.FromResult(MaelstromCheck.Of()))];
+            CheckLocalAsync(node, cancellation),
+            CheckNetnsAsync(node, cancellation),
+            CheckDockerAsync(node, cancellation),
+            Task.FromResult(CheckMaelstrom()))];
     }
 
     /// <summary>The <c>ssh</c> world, with the hosts of a plan: starts agents like those of a run, and tries the faults there.</summary>
@@ -37,7 +41,7 @@ public static class WorldChecks
         try
         {
             await using var hosts = await SshCluster.OpenAsync(plan, NodeFiles.None, [], cancellation);
-            var faults = await FaultChecks.TryAsync(WorldCatalog.Ssh, hosts, await NodeAsync(), cancellation);
+            var faults = await TryFaultsAsync(WorldCatalog.Ssh, hosts, await NodeAsync(), cancellation);
             return [new WorldHealth(WorldCatalog.Ssh, new Ability(true, $"agents on {string.Join(", ", plan.Nodes)}"), faults)];
         }
         catch (Exception failure) when (failure is KernelException or ClusterException)
@@ -60,52 +64,48 @@ public static class WorldChecks
             return NodeAbilities.All;
         }
     }
-}
 
-/// <summary>The <c>local</c> world needs only .NET.</summary>
-internal static class LocalCheck
-{
-    public static async Task<WorldHealth> RunAsync(NodeAbilities node, CancellationToken cancellation)
+    /// <summary>The <c>local</c> world needs only .NET.</summary>
+    private static async Task<WorldHealth> CheckLocalAsync(NodeAbilities node, CancellationToken cancellation)
     {
         using var system = new ReferenceSystem(new ReferenceSystemOptions { ClusterId = "", Abilities = node });
         var abilities = await LocalWorld.AbilitiesAsync(system, FaultKindExtensions.BuiltIn, cancellation);
         return new WorldHealth(
             WorldCatalog.Local,
             new Ability(true, "processes on loopback"),
-            FaultKindExtensions.BuiltIn
-                .Where(kind => WorldCatalog.Has(WorldCatalog.Local, kind))
-                .ToImmutableSortedDictionary(kind => kind, kind => abilities.Of(kind)!));
+            KindsOf(WorldCatalog.Local).ToImmutableSortedDictionary(kind => kind, kind => abilities.Of(kind)!));
     }
-}
 
-/// <summary>The <c>netns</c> world: starts an agent in namespaces like those of a run, and tries the faults there. Everything ends with the agent.</summary>
-internal static class NetnsCheck
-{
-    private const string World = "netns";
-
-    public static async Task<WorldHealth> RunAsync(NodeAbilities node, CancellationToken cancellation)
+    /// <summary>The <c>netns</c> world: starts an agent in namespaces like those of a run, and tries the faults there. Everything ends with the agent.</summary>
+    private static async Task<WorldHealth> CheckNetnsAsync(NodeAbilities node, CancellationToken cancellation)
     {
         var (ability, arguments) = new NetnsAbility().Probe();
         if (!ability.Works)
-            return WorldHealth.Absent(World, ability);
+            return WorldHealth.Absent(WorldCatalog.Netns, ability);
         try
         {
-            await using var inside = await AgentProcess.StartAsync(["unshare", .. arguments], cancellation);
-            return new WorldHealth(World, ability, await FaultChecks.TryAsync(World, inside.Kernel, node, cancellation));
+            using var agent = Process.Start(ExternalProgram.StartInfo(["unshare", .. arguments, .. OwnProgram.Command(), "agent"]))!;
+            try
+            {
+                var (replies, requests) = (agent.StandardOutput.BaseStream, agent.StandardInput.BaseStream);
+                await using var inside = await AgentKernel.OpenAsync(replies, requests, cancellation);
+                return new WorldHealth(WorldCatalog.Netns, ability, await TryFaultsAsync(WorldCatalog.Netns, inside, node, cancellation));
+            }
+            finally
+            {
+                // The agent undoes everything and ends when its connection closes.
+                if (!agent.WaitForExit(TimeSpan.FromSeconds(5)))
+                    agent.Kill(entireProcessTree: true);
+            }
         }
-        catch (Exception failure) when (failure is KernelException or ClusterException)
+        catch (Exception failure) when (failure is KernelException or ClusterException or Win32Exception)
         {
-            return WorldHealth.Absent(World, $"namespaces work, but the faults in them cannot be tried: {failure.Message}", "use --world local");
+            return WorldHealth.Absent(WorldCatalog.Netns, $"namespaces work, but the faults in them cannot be tried: {failure.Message}", "use --world local");
         }
     }
-}
 
-/// <summary>The <c>docker</c> world: starts a helper container like that of a run, and tries the faults there. The image remains for the next run.</summary>
-internal static class DockerCheck
-{
-    private const string World = "docker";
-
-    public static async Task<WorldHealth> RunAsync(NodeAbilities node, CancellationToken cancellation)
+    /// <summary>The <c>docker</c> world: starts a helper container like that of a run, and tries the faults there. The image remains for the next run.</summary>
+    private static async Task<WorldHealth> CheckDockerAsync(NodeAbilities node, CancellationToken cancellation)
     {
         try
         {
@@ -114,7 +114,7 @@ internal static class DockerCheck
         }
         catch (Exception failure) when (failure.IsOfEngine())
         {
-            return WorldHealth.Absent(World, failure.InOneLine(), "install an engine with apt-get install docker.io, or let this user use it with sudo usermod -aG docker $USER and log in again");
+            return WorldHealth.Absent(WorldCatalog.Docker, failure.InOneLine(), "install an engine with apt-get install docker.io, or let this user use it with sudo usermod -aG docker $USER and log in again");
         }
     }
 
@@ -128,39 +128,33 @@ internal static class DockerCheck
             var words = $"an engine{(engine.IsPodman ? " (Podman)" : "")}, version {engine.About.Version}, and a helper container";
             if (nodeReach is NodeReach.Published { Notice: var notice })
                 words += $"; {notice}";
-            var faults = await FaultChecks.TryAsync(World, helper.Kernel, node, cancellation);
+            var faults = await TryFaultsAsync(WorldCatalog.Docker, helper.Kernel, node, cancellation);
             if (await new MemoryLimit(engine, helper.Id).WhyNotAsync(cancellation) is { } missing)
                 faults = faults.SetItem(FaultKind.Memory, missing);
-            return new WorldHealth(World, new Ability(true, words), faults);
+            return new WorldHealth(WorldCatalog.Docker, new Ability(true, words), faults);
         }
         catch (Exception failure) when (failure is KernelException or ClusterException)
         {
-            return WorldHealth.Absent(World, failure.Message, "docs/worlds/containers.md describes the helper container");
+            return WorldHealth.Absent(WorldCatalog.Docker, failure.Message, "docs/worlds/containers.md describes the helper container");
         }
     }
-}
 
-/// <summary>The <c>maelstrom</c> world needs only a program to test.</summary>
-internal static class MaelstromCheck
-{
-    public static WorldHealth Of() => new(
+    /// <summary>The <c>maelstrom</c> world needs only a program to test.</summary>
+    private static WorldHealth CheckMaelstrom() => new(
         WorldCatalog.Maelstrom,
         new Ability(true, "programs that speak Maelstrom's protocol"),
-        FaultKindExtensions.BuiltIn
-            .Where(kind => WorldCatalog.Has(WorldCatalog.Maelstrom, kind))
-            .ToImmutableSortedDictionary(kind => kind, OfKind));
+        KindsOf(WorldCatalog.Maelstrom).ToImmutableSortedDictionary(kind => kind, OfKind));
+
+    private static FaultKind[] KindsOf(string world) => [.. FaultKindExtensions.BuiltIn.Where(kind => WorldCatalog.Has(world, kind))];
 
     private static Ability OfKind(FaultKind kind) => MaelstromCluster.FindLack(kind)
         ?? new Ability(true, kind is FaultKind.Kill or FaultKind.Pause ? "signals" : "the harness is the network");
-}
 
-/// <summary>Tries every fault family on a machine, as a run does before it starts.</summary>
-internal static class FaultChecks
-{
-    public static async Task<ImmutableSortedDictionary<FaultKind, Ability>> TryAsync(string world, IKernel kernel, NodeAbilities node, CancellationToken cancellation)
+    /// <summary>Tries every fault family on a machine, as a run does before it starts.</summary>
+    private static async Task<ImmutableSortedDictionary<FaultKind, Ability>> TryFaultsAsync(string world, IKernel kernel, NodeAbilities node, CancellationToken cancellation)
     {
         using var system = new ReferenceSystem(new ReferenceSystemOptions { ClusterId = "", Abilities = node });
-        var kinds = FaultKindExtensions.BuiltIn.Where(kind => WorldCatalog.Has(world, kind)).ToArray();
+        var kinds = KindsOf(world);
         var abilities = await WorldAbilities.ProbeAsync(system, kernel, kinds, cancellation);
         if (abilities.Of(FaultKind.Point) is { Works: true } point && abilities.Of(FaultKind.Power) is { Works: false })
         {
