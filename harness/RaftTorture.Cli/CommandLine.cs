@@ -6,6 +6,7 @@ using System.Text.RegularExpressions;
 using RaftTorture.Cli.Commands;
 using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Simulations;
+using RaftTorture.Linux.Agent;
 using RaftTorture.Running;
 
 namespace RaftTorture.Cli;
@@ -116,11 +117,19 @@ public static partial class CommandLine
     /// </summary>
     private static IEnumerable<Command> CommandsFor(IReadOnlyList<string> arguments)
     {
-        var all = Groups.SelectMany(group => group.Commands).Append(new("agent", AgentCommand.Create))
+        var all = Groups.SelectMany(group => group.Commands).Append(new("agent", CreateAgent))
             .Append(new(ValidateCommand.MethodCommand, ValidateCommand.CreateMethod))
             .Append(new(ValidateCommand.TrendCommand, ValidateCommand.CreateTrendCheck)).ToArray();
         var named = Array.Find(all, command => command.Name != "completion" && arguments is [var first, ..] && command.Name == first);
         return (named is null ? all : [named]).Select(command => command.Create());
+    }
+
+    /// <summary>A hidden command that runs in the helper container or in other namespaces, and executes the harness's requests there.</summary>
+    private static Command CreateAgent()
+    {
+        var command = new Command("agent", "Serve a harness on standard input and output, and undo everything at the end.") { Hidden = true };
+        command.SetAction(async (_, _) => await AgentHost.ServeAsync() ? ExitCode.Valid : ExitCode.InternalError);
+        return command;
     }
 
     private static RootCommand Program(IEnumerable<Command> commands)
