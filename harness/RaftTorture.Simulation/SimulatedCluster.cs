@@ -38,7 +38,10 @@ internal sealed class SimulatedCluster
         _connections = new (int, int)[nodes + 1, nodes + 1];
         Network = new SimulatedNetwork(Timeline, prng.Split(), nodes, Deliver) { Climate = climate };
         DurabilityModel[] durabilityModels = [.. Enumerable.Range(1, nodes).Select(number => new DurabilityModel(new NodeId(number), FoundingOf(new NodeId(number))))];
-        InvariantMonitor = new InvariantMonitor([.. durabilityModels.Select(durability => durability.Storage)], () => Timeline.NowMs, Steps.ToString, overlooked ?? [], setup.Invariants);
+        Disks = [.. durabilityModels.Select(durability => durability.Storage)];
+        InvariantMonitor = new([.. Invariant.All().Concat(setup.Invariants).Where(each => overlooked?.Contains(each.Name) != true)]);
+        foreach (var invariant in InvariantMonitor.All)
+            (invariant.Now, invariant.Story) = (() => Timeline.NowMs, Steps.ToString);
         _nodes = [.. durabilityModels.Select(durability => new SimulatedNode(durability.Storage.Owner, this, prng.Split(), durability, ClockOf(prng)))];
         foreach (var node in _nodes)
             node.Start();
@@ -51,6 +54,9 @@ internal sealed class SimulatedCluster
     public SimulatedNetwork Network { get; }
 
     public InvariantMonitor InvariantMonitor { get; }
+
+    /// <summary>The durable state of all nodes, in order of id.</summary>
+    public IReadOnlyList<DurableStateView> Disks { get; }
 
     public StepLog Steps { get; }
 

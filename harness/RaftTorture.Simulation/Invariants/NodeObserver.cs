@@ -33,9 +33,10 @@ internal sealed class NodeObserver(SimulatedNode node, DurabilityModel durabilit
         durability.Settle(recovered);
         _configuration = core.Configuration;
         _view = NodeView.Of(core, node.Life);
-        _monitor.Started(_view, core.VotedFor, durability.Storage);
+        foreach (var invariant in _monitor.All)
+            invariant.OnStart(_view, core.VotedFor, durability.Storage);
         if (recovered.Snapshot.LastIndex > LogIndex.Zero)
-            _monitor.Restored(node.Id, node.Life, new SnapshotView(recovered.Snapshot, stateHash));
+            Restored(recovered.Snapshot, stateHash);
         _applied = recovered.Snapshot.LastIndex;
     }
 
@@ -55,16 +56,22 @@ internal sealed class NodeObserver(SimulatedNode node, DurabilityModel durabilit
         var (role, term) = (_view!.Role, _view.Term);
         _view.Look(core);
         cluster.Stepped?.Invoke(_view, role, term, input, effects);
-        _monitor.Stepped(_view);
+        foreach (var invariant in _monitor.OfSteps)
+            invariant.OnStep(_view, cluster.Disks);
     }
 
     public void Flushed()
     {
         durability.Flush(node.Disk);
-        _monitor.Flushed();
+        foreach (var invariant in _monitor.OfFlushes)
+            invariant.OnFlush(cluster.Disks);
     }
 
-    public void Sent(Message message) => _monitor.Sent(message, durability.Storage);
+    public void Sent(Message message)
+    {
+        foreach (var invariant in _monitor.OfMessages)
+            invariant.OnSend(message, durability.Storage);
+    }
 
     public void Applied(LogIndex index, ulong stateHash)
     {
@@ -73,7 +80,7 @@ internal sealed class NodeObserver(SimulatedNode node, DurabilityModel durabilit
         if (index == _applied.Next && _toApply.TryPeek(out var entry) && entry.Index == index)
             Applied(_toApply.Dequeue(), stateHash);
         else
-            _monitor.Restored(node.Id, node.Life, new SnapshotView(durability.Storage.Snapshot ?? SnapshotMeta.Founding(_configuration), stateHash));
+            Restored(durability.Storage.Snapshot ?? SnapshotMeta.Founding(_configuration), stateHash);
         _applied = index;
     }
 
@@ -82,11 +89,14 @@ internal sealed class NodeObserver(SimulatedNode node, DurabilityModel durabilit
     {
         if (_writes.Remove(request.Id, out var command))
         {
-            _monitor.WriteAnswered(node.Id, command, applied);
-            _monitor.ResultAnswered(node.Id, command.Index, result);
+            foreach (var invariant in _monitor.OfWrites)
+                invariant.OnWriteAnswered(node.Id, command, applied);
+            foreach (var invariant in _monitor.OfResults)
+                invariant.OnResultAnswered(node.Id, command.Index, result);
             if (request is ClientRequest.Write write)
             {
-                _monitor.CommandAnswered(node.Id, command, write.Command);
+                foreach (var invariant in _monitor.OfCommands)
+                    invariant.OnCommandAnswered(node.Id, command, write.Command);
                 cluster.Setup.Coverage?.Answered(write.Command, result);
             }
         }
@@ -94,23 +104,41 @@ internal sealed class NodeObserver(SimulatedNode node, DurabilityModel durabilit
         if (!_reads.Remove(request.Id, out var read))
             return;
         if (read.LeaseEndMs is { } endMs)
-            _monitor.Leased(node.Id, read.Term, node.TrueMsAt(endMs));
-        _monitor.ReadAnswered(request.Id, read.Index, applied);
+        {
+            foreach (var invariant in _monitor.All)
+                invariant.OnLease(node.Id, read.Term, node.TrueMsAt(endMs));
+        }
+        foreach (var invariant in _monitor.OfReads)
+            invariant.OnReadAnswered(request.Id, read.Index, applied);
         if (request is ClientRequest.Read { Key: var key } && result is KvResult.Done { Value: var value })
-            _monitor.ValueAnswered(node.Id, key, value, applied);
+        {
+            foreach (var invariant in _monitor.OfValues)
+                invariant.OnValueAnswered(node.Id, key, value, applied);
+        }
     }
 
     /// <summary>A client is told that its request failed.</summary>
     public void Refused(ClientRequest request)
     {
         if (_writes.Remove(request.Id, out var command))
-            _monitor.WriteRefused(node.Id, command);
+        {
+            foreach (var invariant in _monitor.All)
+                invariant.OnWriteRefused(node.Id, command);
+        }
+    }
+
+    private void Restored(SnapshotMeta snapshot, ulong stateHash)
+    {
+        foreach (var invariant in _monitor.All)
+            invariant.OnRestored(node.Id, node.Life, new SnapshotView(snapshot, stateHash));
     }
 
     private void Applied(Entry entry, ulong stateHash)
     {
-        _monitor.Applied(node.Id, node.Life, entry, stateHash);
-        _monitor.DataChanged(node.Id, entry, node.Replica.DataHash);
+        foreach (var invariant in _monitor.OfEntries)
+            invariant.OnApply(node.Id, node.Life, entry, stateHash);
+        foreach (var invariant in _monitor.OfData)
+            invariant.OnDataChanged(node.Id, entry, node.Replica.DataHash);
     }
 
     private static SnapshotMeta? SavedIn(Input input) => input switch

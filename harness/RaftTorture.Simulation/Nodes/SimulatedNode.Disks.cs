@@ -53,7 +53,8 @@ internal sealed partial class SimulatedNode
         Disk = backup ?? new MemoryDisk();
         DiskNumber++;
         _durability.Wipe(backup is null ? null : Recover(backup));
-        _cluster.InvariantMonitor.Wiped(Id, _joinedAt);
+        foreach (var invariant in _cluster.InvariantMonitor.All)
+            invariant.OnWiped(Id, _joinedAt);
     }
 
     /// <summary>

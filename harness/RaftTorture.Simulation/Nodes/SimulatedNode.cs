@@ -192,7 +192,10 @@ internal sealed partial class SimulatedNode : IOutbox
         }
 
         if (request is ClientRequest.Read)
-            _cluster.InvariantMonitor.ReadAsked(request.Id);
+        {
+            foreach (var invariant in _cluster.InvariantMonitor.OfQuestions)
+                invariant.OnReadAsked(request.Id);
+        }
         _asked.Add(request.Id, (request, answered));
         _inbox.Requests.Add(request);
         HandleWhenFree();

@@ -38,9 +38,12 @@ public sealed partial class SimulatedRun
             client.IsStopping = true;
         if (!(_plan.IsFirstRevision ? Within(HasConvergedIfAsked) : WhileCatchingUp(HasConvergedIfAsked)))
             return Stuck("the members do not reach the same state");
-        _cluster.InvariantMonitor.Settled(MembersWaitedFor().Select(node => (node.Core, node.Life, node.Replica.StateHash)));
-        AwaitRest([.. _cluster.InvariantMonitor.Find<IdleInvariant>().Where(invariant => invariant is not DiskIsBounded)]);
-        return _cluster.InvariantMonitor.Find<DiskIsBounded>().SingleOrDefault() is { } bound ? AwaitCompaction(bound) : null;
+        var invariants = _cluster.InvariantMonitor.All;
+        var members = MembersWaitedFor().Select(node => (NodeView.Of(node.Core, node.Life), node.Replica.StateHash)).ToArray();
+        foreach (var invariant in invariants)
+            invariant.OnSettled(members);
+        AwaitRest([.. invariants.OfType<IdleInvariant>().Where(invariant => invariant is not DiskIsBounded)]);
+        return invariants.OfType<DiskIsBounded>().SingleOrDefault() is { } bound ? AwaitCompaction(bound) : null;
     }
 
     /// <summary>
