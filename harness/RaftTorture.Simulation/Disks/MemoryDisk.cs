@@ -10,32 +10,24 @@ namespace RaftTorture.Simulation.Disks;
 public sealed class MemoryDisk : IDisk
 {
     private readonly SortedList<string, MemoryFile> _files = new(StringComparer.Ordinal);
-    private readonly MemoryDiskFaults _power = new();
+    private int? _operationsLeft;
+    private Prng? _prng;
+    private IOException? _lastFault;
 
     /// <summary>The number of successful flushes, which group commit reduces.</summary>
-    public int FlushCount => _power.FlushCount;
+    public int FlushCount { get; private set; }
 
     /// <summary>The number of operations that changed the disk or tried to. A power cut can be placed at any of them.</summary>
-    public int Operations => _power.Operations;
+    public int Operations { get; private set; }
 
     /// <summary>When set, the next fsync of any file fails and stores nothing.</summary>
-    public bool FailsNextFlush
-    {
-        set => _power.FailsNextFlush = value;
-    }
+    public bool FailsNextFlush { get; set; }
 
     /// <summary>While true, every fsync of any file fails and stores nothing. A crash resets it.</summary>
-    public bool FailsFlushes
-    {
-        get => _power.FailsFlushes;
-        set => _power.FailsFlushes = value;
-    }
+    public bool FailsFlushes { get; set; }
 
     /// <summary>While true, no file can grow beyond its last block.</summary>
-    public bool IsFull
-    {
-        set => _power.IsFull = value;
-    }
+    public bool IsFull { get; set; }
 
     /// <summary>
     /// While true, flushes report success but store nothing. When set to false, all written data become durable, as when a drive writes out its
@@ -43,9 +35,10 @@ public sealed class MemoryDisk : IDisk
     /// </summary>
     public bool Lies
     {
+        get;
         set
         {
-            _power.Lies = value;
+            field = value;
             if (value)
                 return;
             foreach (var file in _files.Values)
@@ -55,7 +48,7 @@ public sealed class MemoryDisk : IDisk
 
     /// <summary>Whether an exception is the last fault that this disk injected, or was caused by it. </summary>
     public bool HasInjected(Exception? exception) =>
-        exception is not null && (ReferenceEquals(exception, _power.LastFault) || HasInjected(exception.InnerException));
+        exception is not null && (ReferenceEquals(exception, _lastFault) || HasInjected(exception.InnerException));
 
     /// <summary>The name and length of each file, in order of name.</summary>
     public IReadOnlyList<(string Name, long Bytes)> Sizes() => [.. _files.Select(file => (file.Key, file.Value.LengthBytes))];
@@ -67,7 +60,7 @@ public sealed class MemoryDisk : IDisk
     public IDiskFile Open(string name, long expectedBytes = 0)
     {
         if (!_files.ContainsKey(name))
-            _power.Do(() => _files[name] = new MemoryFile(_power, expectedBytes));
+            Do(() => _files[name] = new MemoryFile(this, expectedBytes));
         return _files[name].Open();
     }
 
@@ -75,7 +68,7 @@ public sealed class MemoryDisk : IDisk
     {
         Closed(from);
         Closed(to);
-        _power.Do(() =>
+        Do(() =>
         {
             _files[to] = _files[from];
             _files.Remove(from);
@@ -86,20 +79,20 @@ public sealed class MemoryDisk : IDisk
     {
         Closed(name);
         if (_files.ContainsKey(name))
-            _power.Do(() => _files.Remove(name));
+            Do(() => _files.Remove(name));
     }
 
     /// <summary>Cuts the power during a later operation. That operation and all later ones throw until <see cref="PowerCut(Prng)"/>.</summary>
     /// <param name="operations">The number of operations that still succeed.</param>
     /// <param name="prng">Decides whether the failing operation has taken effect.</param>
-    public void FailPowerAfter(int operations, Prng prng) => _power.FailAfter(operations, prng);
+    public void FailPowerAfter(int operations, Prng prng) => (_operationsLeft, _prng) = (operations, prng);
 
     /// <summary>Loses unflushed data, except for the first bytes of an append (a torn write). Invalidates open handles.</summary>
     public void PowerCut(int tornBytes = 0)
     {
         foreach (var file in _files.Values)
             file.PowerCut(tornBytes);
-        _power.Restore();
+        Restore();
     }
 
     /// <summary>Loses an arbitrary part of the unflushed data. Invalidates open handles.</summary>
@@ -107,7 +100,7 @@ public sealed class MemoryDisk : IDisk
     {
         foreach (var file in _files.Values)
             file.PowerCut(prng);
-        _power.Restore();
+        Restore();
     }
 
     /// <summary>Simulates a killed process on a running machine: all written data stay, durable or not. Invalidates open handles.</summary>
@@ -115,7 +108,7 @@ public sealed class MemoryDisk : IDisk
     {
         foreach (var file in _files.Values)
             file.Close();
-        _power.Restore();
+        Restore();
     }
 
     /// <summary>Whether all files with this name prefix are completely durable.</summary>
@@ -134,7 +127,7 @@ public sealed class MemoryDisk : IDisk
     public byte[] Read(string name) => _files[name].Read();
 
     /// <summary>Creates or replaces a file with durable content, as another program or a faulty disk would.</summary>
-    public void Replace(string name, byte[] content) => _files[name] = MemoryFile.Holding(_power, content);
+    public void Replace(string name, byte[] content) => _files[name] = MemoryFile.Holding(this, content);
 
     /// <summary>Flips one random bit in the files. No file may be open.</summary>
     public void FlipBit(Prng prng)
@@ -167,38 +160,11 @@ public sealed class MemoryDisk : IDisk
         if (_files.TryGetValue(name, out var file) && file.IsOpen)
             throw new IOException($"{Describe(name)} is open");
     }
-}
 
-/// <summary>The fault state of a <see cref="MemoryDisk"/>. It decides which disk operations still take effect.</summary>
-internal sealed class MemoryDiskFaults
-{
-    private int? _operationsLeft;
-    private Prng? _prng;
-
-    public int Operations { get; private set; }
-
-    public int FlushCount { get; private set; }
-
-    /// <summary>The exception of the last injected fault; null if there was none.</summary>
-    public IOException? LastFault { get; private set; }
-
-    public bool FailsNextFlush { get; set; }
-
-    /// <summary>While true, every flush fails.</summary>
-    public bool FailsFlushes { get; set; }
-
-    /// <summary>While true, no file can grow beyond its last block.</summary>
-    public bool IsFull { get; set; }
-
-    /// <summary>While true, flushes report success but store nothing.</summary>
-    public bool Lies { get; set; }
-
-    public void FailAfter(int operations, Prng prng) => (_operationsLeft, _prng) = (operations, prng);
-
-    public void Restore() => (_operationsLeft, FailsNextFlush, FailsFlushes) = (null, false, false);
+    private void Restore() => (_operationsLeft, FailsNextFlush, FailsFlushes) = (null, false, false);
 
     /// <summary>Performs an atomic operation, which takes effect completely or not at all if the power fails.</summary>
-    public void Do(Action operation)
+    private void Do(Action operation)
     {
         var fails = FailsNow(out var isFirst);
         if (!fails || (isFirst && _prng!.Between(0, 1) == 0))
@@ -211,7 +177,7 @@ internal sealed class MemoryDiskFaults
     /// Whether a write or truncation reaches the disk. If the power fails during it, the power cut decides what survives, as for all unflushed data.
     /// </summary>
     /// <param name="fails">Whether the caller must throw after writing.</param>
-    public bool LetsWrite(out bool fails)
+    internal bool LetsWrite(out bool fails)
     {
         fails = FailsNow(out var isFirst);
         return !fails || isFirst;
@@ -219,7 +185,7 @@ internal sealed class MemoryDiskFaults
 
     /// <summary>Checks whether a flush succeeds.</summary>
     /// <exception cref="IOException">The power or the disk has failed.</exception>
-    public void Flush()
+    internal void CheckFlush()
     {
         if (FailsNow(out _))
             throw PowerFailure();
@@ -232,10 +198,10 @@ internal sealed class MemoryDiskFaults
         FlushCount++;
     }
 
-    public IOException PowerFailure() => Inject("the power has failed");
+    internal IOException PowerFailure() => Inject("the power has failed");
 
     /// <summary>Creates the exception of a fault, and remembers it.</summary>
-    public IOException Inject(string message) => LastFault = new IOException(message);
+    internal IOException Inject(string message) => _lastFault = new IOException(message);
 
     private bool FailsNow(out bool isFirst)
     {

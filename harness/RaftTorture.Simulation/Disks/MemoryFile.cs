@@ -5,9 +5,8 @@ using RaftTorture.Replica.Storage;
 namespace RaftTorture.Simulation.Disks;
 
 /// <summary>A file of <see cref="MemoryDisk"/>, with the part of it that would survive a power cut.</summary>
-/// <param name="power">The fault state of its disk.</param>
 /// <param name="expectedBytes">The expected length.</param>
-internal sealed class MemoryFile(MemoryDiskFaults power, long expectedBytes = 0)
+internal sealed class MemoryFile(MemoryDisk disk, long expectedBytes = 0)
 {
     private const int MaxReservedBytes = 64 * 1024;
     private const int BlockBytes = 4 * 1024;
@@ -30,7 +29,7 @@ internal sealed class MemoryFile(MemoryDiskFaults power, long expectedBytes = 0)
     private int _handlesGiven;
     private int? _liveHandle;
 
-    private MemoryDiskFaults Power => power;
+    private MemoryDisk Disk => disk;
 
     public bool IsOpen => _liveHandle is not null;
 
@@ -39,9 +38,9 @@ internal sealed class MemoryFile(MemoryDiskFaults power, long expectedBytes = 0)
     public long LengthBytes => _written.Count;
 
     /// <summary>Creates a file with durable content.</summary>
-    public static MemoryFile Holding(MemoryDiskFaults power, byte[] content)
+    public static MemoryFile Holding(MemoryDisk disk, byte[] content)
     {
-        var file = new MemoryFile(power);
+        var file = new MemoryFile(disk);
         file.Become([.. content]);
         return file;
     }
@@ -162,7 +161,7 @@ internal sealed class MemoryFile(MemoryDiskFaults power, long expectedBytes = 0)
 
         private MemoryFile Live => file._liveHandle == number ? file : throw new IOException("the file is closed, or its power was cut");
 
-        private MemoryDiskFaults Power => Live.Power;
+        private MemoryDisk Disk => Live.Disk;
 
         /// <summary>On a full disk, the file can still grow up to this offset.</summary>
         private long EndOfBlock => (LengthBytes + BlockBytes - 1) / BlockBytes * BlockBytes;
@@ -178,27 +177,27 @@ internal sealed class MemoryFile(MemoryDiskFaults power, long expectedBytes = 0)
 
         public void Write(long offset, ReadOnlySpan<byte> bytes)
         {
-            var fitting = Power.IsFull ? bytes[..(int)Math.Clamp(EndOfBlock - offset, 0, bytes.Length)] : bytes;
-            if (Power.LetsWrite(out var fails))
+            var fitting = Disk.IsFull ? bytes[..(int)Math.Clamp(EndOfBlock - offset, 0, bytes.Length)] : bytes;
+            if (Disk.LetsWrite(out var fails))
                 file.Write((int)offset, fitting);
             if (fails)
-                throw Power.PowerFailure();
+                throw Disk.PowerFailure();
             if (fitting.Length < bytes.Length)
-                throw Power.Inject("no space is left on the disk");
+                throw Disk.Inject("no space is left on the disk");
         }
 
         public void Truncate(long lengthBytes)
         {
-            if (Power.LetsWrite(out var fails))
+            if (Disk.LetsWrite(out var fails))
                 file.Truncate((int)lengthBytes);
             if (fails)
-                throw Power.PowerFailure();
+                throw Disk.PowerFailure();
         }
 
         public void Flush()
         {
-            Power.Flush();
-            if (!Power.Lies)
+            Disk.CheckFlush();
+            if (!Disk.Lies)
                 file.Flush();
         }
 
