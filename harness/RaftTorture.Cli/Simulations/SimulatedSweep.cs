@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Replica;
@@ -85,24 +86,19 @@ internal sealed record SweepCount(int Wanted, int Played, int Failed, int Unknow
 /// <summary>Counts the runs that reached each limit and rare branch. Thread-safe.</summary>
 internal sealed class CoverageTally
 {
-    private static readonly CoverageGoal[] Goals = Enum.GetValues<CoverageGoal>();
-
-    private readonly int[] _runs = new int[Goals.Length];
+    private readonly ConcurrentDictionary<string, int> _runs = [];
 
     public void Add(Coverage run)
     {
         foreach (var goal in run.Reached)
-            Interlocked.Increment(ref _runs[(int)goal]);
+            _runs.AddOrUpdate(goal, 1, (_, runs) => runs + 1);
     }
 
     public void Write(TextWriter output)
     {
         output.WriteLine();
         output.WriteLine("   runs  reached");
-        foreach (var goal in Goals.Where(goal => _runs[(int)goal] > 0))
-            output.WriteLine($"{_runs[(int)goal],7}  {Coverage.Describe(goal)}");
-
-        foreach (var goal in Goals.Where(goal => _runs[(int)goal] == 0))
-            output.WriteLine($"  never  {Coverage.Describe(goal)}");
+        foreach (var goal in CoverageGoal.All.OrderBy(goal => !_runs.ContainsKey(goal)))
+            output.WriteLine(_runs.TryGetValue(goal, out var runs) ? $"{runs,7}  {goal}" : $"  never  {goal}");
     }
 }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Diagnostics;
 using RaftTorture.Kv;
 using RaftTorture.Raft;
 using RaftTorture.Replica;
@@ -11,7 +10,7 @@ namespace RaftTorture.Simulation.Runs;
 /// <param name="plan">The plan of the run.</param>
 public sealed class Coverage(RunPlan plan)
 {
-    private readonly SortedSet<CoverageGoal> _reached = [];
+    private readonly HashSet<string> _reached = [];
 
     /// <summary>The leaders that were sending a snapshot after their last step.</summary>
     private readonly HashSet<NodeId> _sending = [];
@@ -19,44 +18,9 @@ public sealed class Coverage(RunPlan plan)
     /// <summary>The offset that each snapshot transfer has reached, bytes.</summary>
     private readonly Dictionary<(Term Term, long Stream), long> _offsets = [];
 
-    public IReadOnlyCollection<CoverageGoal> Reached => _reached;
+    public IReadOnlyCollection<string> Reached => _reached;
 
-    public static string Describe(CoverageGoal goal) => goal switch
-    {
-        CoverageGoal.EntriesPerAppend => "limit: entries per append",
-        CoverageGoal.BytesPerAppend => "limit: bytes per append",
-        CoverageGoal.EntriesInFlight => "limit: entries in flight",
-        CoverageGoal.BytesInFlight => "limit: bytes in flight",
-        CoverageGoal.UncommittedBytes => "limit: uncommitted bytes",
-        CoverageGoal.SnapshotThreshold => "limit: entries between snapshots",
-        CoverageGoal.SnapshotThresholdBytes => "limit: bytes between snapshots",
-        CoverageGoal.SnapshotBytesPerBatch => "limit: snapshot bytes written per batch",
-        CoverageGoal.SnapshotChunkBytes => "limit: bytes of a snapshot chunk",
-        CoverageGoal.SegmentBytes => "limit: bytes of a log segment",
-        CoverageGoal.InboxMessages => "limit: messages in the inbox",
-        CoverageGoal.InboxRequests => "limit: requests in the inbox",
-        CoverageGoal.SessionTtl => "limit: lifetime of a session",
-        CoverageGoal.KeyChars => "limit: length of a key",
-        CoverageGoal.ValueChars => "limit: length of a value",
-        CoverageGoal.ReplyChars => "limit: length of a transaction's results",
-        CoverageGoal.TxnItems => "limit: operations of a transaction",
-        CoverageGoal.OversizedEntry => "an entry exceeds the bytes per append",
-        CoverageGoal.RolledBack => "a transaction is rolled back",
-        CoverageGoal.StaleSequence => "a command arrives after a later one of its session",
-        CoverageGoal.TornTail => "recovery truncates a torn write",
-        CoverageGoal.SnapshotKeepsLog => "an installed snapshot keeps the log",
-        CoverageGoal.SnapshotReplacesLog => "an installed snapshot replaces the log",
-        CoverageGoal.SnapshotRefused => "a received snapshot is damaged or outdated",
-        CoverageGoal.TransferRestarted => "a snapshot transfer starts again",
-        CoverageGoal.TransferOvertaken => "a newer snapshot replaces one that is being sent",
-        CoverageGoal.VoteWithinOldLease => "a restarted voter ignores a candidate because of a lease",
-        CoverageGoal.HandoverFailed => "a leadership transfer times out",
-        CoverageGoal.LeaderRemoved => "a leader commits its own removal or demotion",
-        CoverageGoal.DataLost => "a follower has lost acknowledged entries",
-        _ => throw new UnreachableException($"{goal}"),
-    };
-
-    internal void Reach(CoverageGoal goal, bool isReached = true)
+    internal void Reach(string goal, bool isReached = true)
     {
         if (isReached)
             _reached.Add(goal);
@@ -158,37 +122,40 @@ public sealed class Coverage(RunPlan plan)
     }
 }
 
-/// <summary>A limit or a rare branch of the node. <see cref="Coverage.Describe"/> gives its description.</summary>
-public enum CoverageGoal
+/// <summary>The limits and rare branches of the node, each by its description.</summary>
+public static class CoverageGoal
 {
-    EntriesPerAppend,
-    BytesPerAppend,
-    EntriesInFlight,
-    BytesInFlight,
-    UncommittedBytes,
-    SnapshotThreshold,
-    SnapshotThresholdBytes,
-    SnapshotBytesPerBatch,
-    SnapshotChunkBytes,
-    SegmentBytes,
-    InboxMessages,
-    InboxRequests,
-    SessionTtl,
-    KeyChars,
-    ValueChars,
-    ReplyChars,
-    TxnItems,
-    OversizedEntry,
-    RolledBack,
-    StaleSequence,
-    TornTail,
-    SnapshotKeepsLog,
-    SnapshotReplacesLog,
-    SnapshotRefused,
-    TransferRestarted,
-    TransferOvertaken,
-    VoteWithinOldLease,
-    HandoverFailed,
-    LeaderRemoved,
-    DataLost,
+    public const string EntriesPerAppend = "limit: entries per append";
+    public const string BytesPerAppend = "limit: bytes per append";
+    public const string EntriesInFlight = "limit: entries in flight";
+    public const string BytesInFlight = "limit: bytes in flight";
+    public const string UncommittedBytes = "limit: uncommitted bytes";
+    public const string SnapshotThreshold = "limit: entries between snapshots";
+    public const string SnapshotThresholdBytes = "limit: bytes between snapshots";
+    public const string SnapshotBytesPerBatch = "limit: snapshot bytes written per batch";
+    public const string SnapshotChunkBytes = "limit: bytes of a snapshot chunk";
+    public const string SegmentBytes = "limit: bytes of a log segment";
+    public const string InboxMessages = "limit: messages in the inbox";
+    public const string InboxRequests = "limit: requests in the inbox";
+    public const string SessionTtl = "limit: lifetime of a session";
+    public const string KeyChars = "limit: length of a key";
+    public const string ValueChars = "limit: length of a value";
+    public const string ReplyChars = "limit: length of a transaction's results";
+    public const string TxnItems = "limit: operations of a transaction";
+    public const string OversizedEntry = "an entry exceeds the bytes per append";
+    public const string RolledBack = "a transaction is rolled back";
+    public const string StaleSequence = "a command arrives after a later one of its session";
+    public const string TornTail = "recovery truncates a torn write";
+    public const string SnapshotKeepsLog = "an installed snapshot keeps the log";
+    public const string SnapshotReplacesLog = "an installed snapshot replaces the log";
+    public const string SnapshotRefused = "a received snapshot is damaged or outdated";
+    public const string TransferRestarted = "a snapshot transfer starts again";
+    public const string TransferOvertaken = "a newer snapshot replaces one that is being sent";
+    public const string VoteWithinOldLease = "a restarted voter ignores a candidate because of a lease";
+    public const string HandoverFailed = "a leadership transfer times out";
+    public const string LeaderRemoved = "a leader commits its own removal or demotion";
+    public const string DataLost = "a follower has lost acknowledged entries";
+
+    public static IEnumerable<string> All =>
+        typeof(CoverageGoal).GetFields().OrderBy(goal => goal.MetadataToken).Select(goal => (string)goal.GetRawConstantValue()!);
 }

@@ -29,7 +29,7 @@ public sealed class CoverageTests
 
     [Test]
     public void Every_coverage_goal_has_a_unique_description() =>
-        Assert.That(Enum.GetValues<CoverageGoal>().Select(Coverage.Describe), Is.Unique);
+        Assert.That(CoverageGoal.All, Is.Unique);
 
     [Test]
     public void A_liveness_finding_names_the_follower_and_what_it_waits_for() => Assert.That(
