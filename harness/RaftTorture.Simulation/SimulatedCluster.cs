@@ -103,6 +103,13 @@ internal sealed class SimulatedCluster
 
     public SimulatedNode this[NodeId id] => _nodes[id.Value - 1];
 
+    /// <summary>The links between some nodes and all others, in both directions.</summary>
+    public IEnumerable<(NodeId From, NodeId To)> Border(IReadOnlyCollection<NodeId> side) =>
+        from inside in side
+        from outside in _nodes.Select(node => node.Id).Except(side)
+        from link in new[] { (inside, outside), (outside, inside) }
+        select link;
+
     public long NextRequestId() => ++_requests;
 
     public void Send(Message message, SimulatedNode sender, long departsUs, Lateness late) => Network.Send(message, sender, this[message.To], departsUs, late);

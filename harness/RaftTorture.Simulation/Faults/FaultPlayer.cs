@@ -55,8 +55,8 @@ internal sealed class FaultPlayer(SimulatedCluster cluster, int maxDisksLost = 1
         Fault.Blackout => Blackout(),
         Fault.Pause pause => Pause(At(pause.Aim)),
         Fault.Wipe wipe => LoseDisk(At(wipe.Aim), node => node.Wipe()),
-        Fault.Partition partition => Cut([.. Border(partition.Side)]),
-        Fault.Isolate isolate => Cut([.. Border([At(isolate.Aim).Id])]),
+        Fault.Partition partition => Cut([.. cluster.Border(partition.Side)]),
+        Fault.Isolate isolate => Cut([.. cluster.Border([At(isolate.Aim).Id])]),
         Fault.Mute mute => Cut([.. OthersThan(At(mute.Aim).Id).Select(other => (At(mute.Aim).Id, other))]),
         Fault.Deaf deaf => Cut([.. OthersThan(At(deaf.Aim).Id).Select(other => (other, At(deaf.Aim).Id))]),
         Fault.Lag lag => Do(() => Lag(At(lag.Aim).Id, lag.ForMs)),
@@ -148,18 +148,6 @@ internal sealed class FaultPlayer(SimulatedCluster cluster, int maxDisksLost = 1
         return () => node.DiskLies = false;
     }
 
-    private IEnumerable<(NodeId From, NodeId To)> Border(IReadOnlyCollection<NodeId> side)
-    {
-        foreach (var inside in side)
-        {
-            foreach (var outside in cluster.Nodes.Select(node => node.Id).Except(side))
-            {
-                yield return (inside, outside);
-                yield return (outside, inside);
-            }
-        }
-    }
-
     private IEnumerable<NodeId> OthersThan(NodeId node) => cluster.Nodes.Select(other => other.Id).Where(other => other != node);
 
     private void Lag(NodeId node, int forMs)
@@ -190,7 +178,7 @@ internal sealed class FaultPlayer(SimulatedCluster cluster, int maxDisksLost = 1
     /// <param name="number">The number of this fault.</param>
     private Action Depose(SimulatedNode old, int afterMs, long number)
     {
-        var mend = Cut([.. Border([old.Id])]);
+        var mend = Cut([.. cluster.Border([old.Id])]);
         var ignore = AtChanges(node =>
         {
             if (node != old && node.IsLeader)
@@ -215,14 +203,14 @@ internal sealed class FaultPlayer(SimulatedCluster cluster, int maxDisksLost = 1
 
     private Action Filter(Fault.Filter filter)
     {
-        cluster.Network.AddFilter(filter.Kind, filter.DropPermille);
-        return () => cluster.Network.RemoveFilter(filter.Kind, filter.DropPermille);
+        cluster.Network.Filters.Add((filter.Kind, filter.DropPermille));
+        return () => cluster.Network.Filters.Remove((filter.Kind, filter.DropPermille));
     }
 
     private Action Storm(Fault.Storm storm)
     {
-        cluster.Network.AddConditions(storm.Weather);
-        return () => cluster.Network.RemoveConditions(storm.Weather);
+        cluster.Network.Storms.Add(storm.Weather);
+        return () => cluster.Network.Storms.Remove(storm.Weather);
     }
 
     private Action Slow(SimulatedNode node, int flushUs)

@@ -108,14 +108,8 @@ public sealed class LessonCluster
 
     private void Border(IReadOnlyList<NodeId> side, Action<NodeId, NodeId> change)
     {
-        foreach (var inside in side)
-        {
-            foreach (var outside in _cluster.Nodes.Select(node => node.Id).Except(side))
-            {
-                change(inside, outside);
-                change(outside, inside);
-            }
-        }
+        foreach (var (from, to) in _cluster.Border(side))
+            change(from, to);
 
         _cluster.Trace!.Look();
     }

@@ -8,29 +8,18 @@ namespace RaftTorture.Simulation.ModelChecking;
 /// <summary>
 /// All states of single nodes that were found so far. A real core executes each combination of state and input once; the result is then cached.
 /// </summary>
-internal sealed class NodeStateCache
+internal sealed class NodeStateCache(ModelBounds bounds, ReplicaHooks hooks, StateSerializer hasher)
 {
-    private readonly ModelBounds _bounds;
-    private readonly ReplicaHooks _hooks;
-    private readonly StateSerializer _hasher;
     private readonly Dictionary<long, NodeStep> _steps = [];
 
-    public NodeStateCache(ModelBounds bounds, ReplicaHooks hooks, StateSerializer hasher)
-    {
-        (_bounds, _hooks, _hasher) = (bounds, hooks, hasher);
-        States = new InternTable<NodeState>(state => state.Name);
-        Inputs = new InternTable<NodeInput>(input => hasher.Of(input));
-        ObservedSteps = new InternTable<ObservedStep>(observedStep => hasher.Of(observedStep));
-    }
+    public InternTable<NodeState> States { get; } = new(state => state.Name);
 
-    public InternTable<NodeState> States { get; }
+    public InternTable<NodeInput> Inputs { get; } = new(input => hasher.Of(input));
 
-    public InternTable<NodeInput> Inputs { get; }
-
-    public InternTable<ObservedStep> ObservedSteps { get; }
+    public InternTable<ObservedStep> ObservedSteps { get; } = new(step => hasher.Of(step));
 
     /// <summary>The state of a node that starts for the first time.</summary>
-    public int Start(NodeId node) => Begin(node, Recovered.Nothing(_bounds.Founding)).After;
+    public int Start(NodeId node) => Begin(node, Recovered.Nothing(bounds.Founding)).After;
 
     /// <summary>The result of an input in a state, both by number.</summary>
     public NodeStep Step(int state, int input)
@@ -47,13 +36,13 @@ internal sealed class NodeStateCache
     /// <summary>Executes a step with a real core.</summary>
     internal NodeStep Take(NodeState state, NodeInput input)
     {
-        var body = new NodeBody(_bounds.ConfigOf(state.View.Id), _hooks, state.DiskState);
+        var body = new NodeBody(bounds.ConfigOf(state.View.Id), hooks, state.DiskState);
         foreach (var earlier in state.Since)
             body.Take(earlier);
         try
         {
             if (input is NodeInput.Restart)
-                return Begin(state.View.Id, body.DiskState(_bounds.Founding));
+                return Begin(state.View.Id, body.DiskState(bounds.Founding));
             body.Take(input);
             return Seen(body, state.DiskState, state.Since.Add(input));
         }
@@ -63,15 +52,15 @@ internal sealed class NodeStateCache
         }
     }
 
-    private NodeStep Begin(NodeId node, Recovered diskState) => Seen(new NodeBody(_bounds.ConfigOf(node), _hooks, diskState), diskState, []);
+    private NodeStep Begin(NodeId node, Recovered diskState) => Seen(new NodeBody(bounds.ConfigOf(node), hooks, diskState), diskState, []);
 
     private NodeStep Seen(NodeBody body, Recovered diskState, ImmutableList<NodeInput> since)
     {
         var view = NodeView.Of(body.Core, incarnation: 0) with { Log = [.. body.Core.Entries] };
-        var name = _hasher.Of(view.Id, body.Core, body.Reads, body.IsReading, body.DiskState(_bounds.Founding));
+        var name = hasher.Of(view.Id, body.Core, body.Reads, body.IsReading, body.DiskState(bounds.Founding));
         var isAsked = !since.IsEmpty && since[^1] is NodeInput.Read;
         return new NodeStep(
-            States.Of(new NodeState(view, diskState, since, MayRead: !body.IsReading && body.Reads < _bounds.Reads, name)),
+            States.Of(new NodeState(view, diskState, since, MayRead: !body.IsReading && body.Reads < bounds.Reads, name)),
             [.. body.Sent.Select(message => Inputs.Of(new NodeInput.Hear(message)))],
             ObservedSteps.Of(new ObservedStep(view, [.. body.Applied], isAsked, [.. body.Answered])),
             Broken: null);

@@ -23,8 +23,6 @@ internal sealed class SimulatedNetwork
     private readonly long[,] _heldUntilUs;
     private readonly long[,] _lastArrivalUs;
     private readonly long[,] _addedDelayUs;
-    private readonly List<(MessageKind Kind, int DropPermille)> _filters = [];
-    private readonly List<NetworkConditions> _faultConditions = [];
     private readonly Queue<InFlightMessage> _recent = [];
     private readonly Queue<InFlightMessage> _old = [];
     private Prng _prng;
@@ -53,7 +51,12 @@ internal sealed class SimulatedNetwork
     /// <summary>The conditions without faults.</summary>
     public required NetworkConditions Climate { get; set; }
 
-    public NetworkConditions NetworkConditions => _faultConditions.Count > 0 ? _faultConditions[^1] : Climate;
+    /// <summary>The conditions of the active faults. The last one counts.</summary>
+    public List<NetworkConditions> Storms { get; } = [];
+
+    public List<(MessageKind Kind, int DropPermille)> Filters { get; } = [];
+
+    public NetworkConditions NetworkConditions => Storms.Count > 0 ? Storms[^1] : Climate;
 
     /// <summary>The number of messages so far.</summary>
     public long Sent { get; private set; }
@@ -98,14 +101,6 @@ internal sealed class SimulatedNetwork
     /// <summary>Reseeds the random delays and losses of all messages that are sent from now on.</summary>
     public void ChangeDelays(ulong seed) => _prng = new Prng(seed);
 
-    public void AddFilter(MessageKind kind, int dropPermille) => _filters.Add((kind, dropPermille));
-
-    public void RemoveFilter(MessageKind kind, int dropPermille) => _filters.Remove((kind, dropPermille));
-
-    public void AddConditions(NetworkConditions conditions) => _faultConditions.Add(conditions);
-
-    public void RemoveConditions(NetworkConditions conditions) => _faultConditions.Remove(conditions);
-
     /// <returns>A message that can be reused; null if none is free.</returns>
     private InFlightMessage? TakeOldest()
     {
@@ -120,10 +115,10 @@ internal sealed class SimulatedNetwork
 
     private bool IsFiltered(Message message)
     {
-        if (_filters.Count == 0)
+        if (Filters.Count == 0)
             return false;
         var kind = MessageKinds.Of(message);
-        foreach (var filter in _filters)
+        foreach (var filter in Filters)
         {
             if (filter.Kind == kind && _prng.Permille(filter.DropPermille))
                 return true;

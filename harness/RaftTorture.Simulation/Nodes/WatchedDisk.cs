@@ -13,11 +13,11 @@ internal sealed class WatchedDisk(IDisk disk, SimulatedNode node, PointWatch poi
     public IDiskFile Open(string name, long expectedBytes = 0)
     {
         if (disk.List().Contains(name))
-            return new WatchedFile(disk.Open(name, expectedBytes), this, name);
+            return new WatchedFile(disk.Open(name, expectedBytes), name, node, points);
         points.Reach(node, SystemCallKind.Create, name);
         var file = disk.Open(name, expectedBytes);
         points.Leave();
-        return new WatchedFile(file, this, name);
+        return new WatchedFile(file, name, node, points);
     }
 
     public void Rename(string from, string to)
@@ -36,7 +36,7 @@ internal sealed class WatchedDisk(IDisk disk, SimulatedNode node, PointWatch poi
         points.Leave();
     }
 
-    private sealed class WatchedFile(IDiskFile file, WatchedDisk disk, string name) : IDiskFile
+    private sealed class WatchedFile(IDiskFile file, string name, SimulatedNode node, PointWatch points) : IDiskFile
     {
         public long LengthBytes => file.LengthBytes;
 
@@ -44,29 +44,25 @@ internal sealed class WatchedDisk(IDisk disk, SimulatedNode node, PointWatch poi
 
         public void Write(long offset, ReadOnlySpan<byte> bytes)
         {
-            disk.Reach(SystemCallKind.Write, name);
+            points.Reach(node, SystemCallKind.Write, name);
             file.Write(offset, bytes);
-            disk.Leave();
+            points.Leave();
         }
 
         public void Truncate(long lengthBytes)
         {
-            disk.Reach(SystemCallKind.Truncate, name);
+            points.Reach(node, SystemCallKind.Truncate, name);
             file.Truncate(lengthBytes);
-            disk.Leave();
+            points.Leave();
         }
 
         public void Flush()
         {
-            disk.Reach(SystemCallKind.Flush, name);
+            points.Reach(node, SystemCallKind.Flush, name);
             file.Flush();
-            disk.Leave();
+            points.Leave();
         }
 
         public void Dispose() => file.Dispose();
     }
-
-    private void Reach(SystemCallKind action, string name) => points.Reach(node, action, name);
-
-    private void Leave() => points.Leave();
 }

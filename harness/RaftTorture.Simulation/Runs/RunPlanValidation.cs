@@ -101,18 +101,14 @@ public static class RunPlanValidation
     }
 
     /// <summary>The nodes that a fault names. A fault of the leader names none.</summary>
-    private static IEnumerable<NodeId> NodesOf(Fault fault) => fault switch
+    private static List<NodeId> NodesOf(Fault fault)
     {
-        Fault.StrikePoint { With: { } with } strike => NodesOf([strike.Aim, with]),
-        AimedFault aimed => NodesOf([aimed.Aim]),
-        Fault.CutOneWay cut => NodesOf([cut.From, cut.To]),
-        Fault.Clog clog => NodesOf([clog.From, clog.To]),
-        Fault.Partition partition => partition.Side,
-        Fault.CutPairs cut => cut.Pairs.SelectMany(pair => new[] { pair.A, pair.B }),
-        Fault.Transfer { Target: { } target } => [target],
-        Fault.ChangeMembers change => change.Changes.Select(each => each.Node),
-        _ => [],
-    };
-
-    private static IEnumerable<NodeId> NodesOf(FaultTarget[] targets) => targets.Select(target => target.Node).OfType<NodeId>();
+        var named = new List<NodeId>();
+        FaultNodes.Renamed(fault, node =>
+        {
+            named.Add(node);
+            return node;
+        });
+        return named;
+    }
 }

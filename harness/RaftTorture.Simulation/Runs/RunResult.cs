@@ -19,6 +19,8 @@ public sealed record RunResult(RunPlan Plan, Finding? Finding, ulong Hash, long 
 
     public Validity Validity => Finding is not null ? Validity.Invalid : Undecided is not null ? Validity.Unknown : Validity.Valid;
 
+    internal bool FailsBeforeHeal => Finding?.AtMs < Plan.FaultsForMs;
+
     /// <summary>The finding, or why the run is unknown, in one sentence; null if the run is valid.</summary>
     public string? Problem => Finding?.Sentence ?? (Undecided is null ? null : $"unknown, {Undecided}");
 

@@ -45,7 +45,7 @@ public sealed record FindingCause(RunEvent Event, bool IsPostponed)
 
         // The cause of a liveness failure either happened before the faults ended, or keeps recurring.
         bool CanDecide(RunEvent each) => finding.Layer != Layer.Liveness || each.AtUs <= failing.Plan.FaultsForMs * 1_000L;
-        return Latest(isPostponed: false) ?? (IsBeforeHeal(failing) ? Latest(isPostponed: true) : Last(Repeated(events), isPostponed: false)) ?? DecidingSetting();
+        return Latest(isPostponed: false) ?? (failing.FailsBeforeHeal ? Latest(isPostponed: true) : Last(Repeated(events), isPostponed: false)) ?? DecidingSetting();
 
         // There are few faults, so the last decisive one is found quickly. Then only the events after it need to be tested.
         FindingCause? Latest(bool isPostponed)
@@ -85,7 +85,7 @@ public sealed record FindingCause(RunEvent Event, bool IsPostponed)
     /// <param name="future">The seed of the delays after the event; 0 keeps the run's own random numbers.</param>
     public bool Saves(RunResult failing, ReplicaHooks hooks, int future)
     {
-        var isBeforeHeal = IsBeforeHeal(failing);
+        var isBeforeHeal = failing.FailsBeforeHeal;
         var plan = isBeforeHeal && !IsPostponed ? failing.Plan with { FaultsForMs = failing.Plan.FaultsForMs + ExtraMs } : failing.Plan;
         // A finding from the fault phase skips the recovery, in which random client operations may hit the same bug again.
         return PrepareWithoutEvent(plan, hooks, future).Play(recovers: !isBeforeHeal).Validity == Validity.Valid;
@@ -130,8 +130,6 @@ public sealed record FindingCause(RunEvent Event, bool IsPostponed)
         });
         return (played, same);
     }
-
-    private static bool IsBeforeHeal(RunResult run) => run.Finding!.AtMs < run.Plan.FaultsForMs;
 
     private static RunEvent[] Repeated(IEnumerable<RunEvent> events) =>
     [

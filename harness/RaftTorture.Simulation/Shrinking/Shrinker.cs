@@ -15,14 +15,14 @@ public sealed class Shrinker
 {
     private readonly ReplicaHooks _hooks;
     private readonly FirstOf _firstOf;
-    private readonly Action<RunResult> _onSmaller;
+    private readonly Action<RunResult>? _onSmaller;
     private readonly Signature _signature;
     private RunResult _smallest;
 
     /// <summary>The number of seeds with which a plan is tried. The first pass uses one, because most items can be removed with any seed.</summary>
     private int _seeds = 1;
 
-    private Shrinker(RunResult failing, ReplicaHooks hooks, FirstOf firstOf, Action<RunResult> onSmaller)
+    private Shrinker(RunResult failing, ReplicaHooks hooks, FirstOf firstOf, Action<RunResult>? onSmaller)
     {
         (_hooks, _firstOf, _onSmaller) = (hooks, firstOf, onSmaller);
         _signature = failing.Finding?.Signature ?? throw new ArgumentException("this run has no finding", nameof(failing));
@@ -35,7 +35,7 @@ public sealed class Shrinker
     /// <param name="onSmaller">Called with each smaller run.</param>
     /// <returns>The smallest run that was found, with a finding of the same signature.</returns>
     public static RunResult Shrink(RunResult failing, ReplicaHooks hooks, FirstOf firstOf, Action<RunResult>? onSmaller = null) =>
-        new Shrinker(failing, hooks, firstOf, onSmaller ?? (_ => { })).Shrink();
+        new Shrinker(failing, hooks, firstOf, onSmaller).Shrink();
 
     private RunResult Shrink()
     {
@@ -76,7 +76,7 @@ public sealed class Shrinker
         While(Simplifications.OfServers, _seeds);
         While(Simplifications.OfClients, _seeds);
         ShrinkOperations();
-        if (!IsBeforeHeal(_smallest))
+        if (!_smallest.FailsBeforeHeal)
             While(Simplifications.OfPhases, seeds: 1);
         While(Simplifications.OfLengths, seeds: 1);
         While(Simplifications.OfPauses, seeds: 1);
@@ -125,7 +125,7 @@ public sealed class Shrinker
         if (first is not { } index)
             return null;
         _smallest = UpToItsFinding(failures[index]!);
-        _onSmaller(_smallest);
+        _onSmaller?.Invoke(_smallest);
         return _smallest.Plan;
     }
 
@@ -133,9 +133,7 @@ public sealed class Shrinker
     /// Whether a run has the finding that is being shrunk. A finding from the fault phase must stay in that phase, because later operations
     /// are not part of the plan.
     /// </summary>
-    private bool HasSameFinding(RunResult run) => run.Finding?.Signature == _signature && (IsBeforeHeal(run) || !IsBeforeHeal(_smallest));
-
-    private static bool IsBeforeHeal(RunResult run) => run.Finding!.AtMs < run.Plan.FaultsForMs;
+    private bool HasSameFinding(RunResult run) => run.Finding?.Signature == _signature && (run.FailsBeforeHeal || !_smallest.FailsBeforeHeal);
 
     /// <summary>Removes everything after the finding. The slack allows for other seeds, with which the finding may come a little later.</summary>
     private static RunResult UpToItsFinding(RunResult run) => run with { Plan = Until(run, slackMs: 1_000) };
@@ -143,7 +141,7 @@ public sealed class Shrinker
     private static RunPlan Until(RunResult run, int slackMs)
     {
         var (plan, atMs) = (run.Plan, (int)run.Finding!.AtMs);
-        return IsBeforeHeal(run) ? plan.Until(atMs + 1) with { FaultsForMs = Math.Min(plan.FaultsForMs, atMs + slackMs) } : plan;
+        return run.FailsBeforeHeal ? plan.Until(atMs + 1) with { FaultsForMs = Math.Min(plan.FaultsForMs, atMs + slackMs) } : plan;
     }
 }
 

@@ -21,7 +21,17 @@ internal static class Simplifications
     public static IEnumerable<RunPlan> OfServers(RunPlan plan)
     {
         for (var number = plan.Nodes + plan.Spares; number > (plan.Nodes > 1 ? 0 : 1); number--)
-            yield return new WithoutServer(new Raft.NodeId(number)).Of(plan);
+            yield return WithoutServer(plan, number);
+    }
+
+    /// <summary>Removes a server and its faults. Servers with higher numbers are renumbered to close the gap.</summary>
+    private static RunPlan WithoutServer(RunPlan plan, int gone)
+    {
+        var faults = plan.Faults.Select(timed => timed.WithNodes(Moved)).OfType<TimedFault>();
+        plan = gone <= plan.Nodes ? plan with { Nodes = plan.Nodes - 1 } : plan with { Spares = plan.Spares - 1 };
+        return plan with { Faults = [.. faults] };
+
+        NodeId? Moved(NodeId node) => node.Value == gone ? null : new NodeId(node.Value > gone ? node.Value - 1 : node.Value);
     }
 
     /// <summary>Reduces the number of clients. The others take over their operations.</summary>
@@ -83,17 +93,4 @@ internal static class Simplifications
             step *= 10;
         return new[] { number / 4, number / 2, number - (number % step), number - step }.Where(less => less >= least && less < number).Distinct();
     }
-}
-
-/// <summary>Removes a server and its faults from a plan. Servers with higher numbers are renumbered to close the gap.</summary>
-internal sealed class WithoutServer(NodeId gone)
-{
-    public RunPlan Of(RunPlan plan) => plan with
-    {
-        Nodes = gone.Value <= plan.Nodes ? plan.Nodes - 1 : plan.Nodes,
-        Spares = gone.Value <= plan.Nodes ? plan.Spares : plan.Spares - 1,
-        Faults = [.. plan.Faults.Select(timed => timed.WithNodes(Moved)).OfType<TimedFault>()],
-    };
-
-    private NodeId? Moved(NodeId node) => node == gone ? null : node.Value > gone.Value ? new NodeId(node.Value - 1) : node;
 }
