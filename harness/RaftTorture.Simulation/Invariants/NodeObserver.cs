@@ -105,8 +105,9 @@ internal sealed class NodeObserver(SimulatedNode node, DurabilityModel durabilit
             return;
         if (read.LeaseEndMs is { } endMs)
         {
+            var untilMs = node.TrueMsAt(endMs);
             foreach (var invariant in _monitor.All)
-                invariant.OnLease(node.Id, read.Term, node.TrueMsAt(endMs));
+                invariant.OnLease(node.Id, read.Term, untilMs);
         }
         foreach (var invariant in _monitor.OfReads)
             invariant.OnReadAnswered(request.Id, read.Index, applied);

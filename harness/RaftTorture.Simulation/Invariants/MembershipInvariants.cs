@@ -60,3 +60,60 @@ public sealed class ConfigurationOverlap : Invariant
         }
     }
 }
+
+/// <summary>A leader starts a membership change only if no other change is uncommitted, and if it has committed an entry of its own term.</summary>
+/// <remarks>Thesis 4.1, with Ongaro's correction of July 2015.</remarks>
+public sealed class OneChangeAtATime : Invariant
+{
+    public override void OnStep(NodeView node, IReadOnlyList<DurableStateView> disks)
+    {
+        if (node.Role != Role.Leader)
+            return;
+        var (first, last) = UncommittedChanges(node);
+        if (last?.Term != node.Term)
+            return;
+        if (first != last)
+            throw Broken($"{node.Id} starts the membership change {last} while {first} is uncommitted");
+        if (node.TermAt(node.CommitIndex) != node.Term)
+            throw Broken($"{node.Id} starts the membership change {last} before it has committed an entry in term {node.Term}");
+    }
+
+    private static (Entry? First, Entry? Last) UncommittedChanges(NodeView node)
+    {
+        Entry? first = null, last = null;
+        for (var index = LogIndex.Max(node.CommitIndex, node.Start.Index).Next; index <= node.LastIndex; index = index.Next)
+        {
+            if (node[index].Kind == EntryKind.Configuration)
+                (first, last) = (first ?? node[index], node[index]);
+        }
+
+        return (first, last);
+    }
+}
+
+/// <summary>
+/// A leader promotes a learner only when it lacks few entries. Otherwise the next failure of a voter would stop the cluster until the learner has caught up
+/// (thesis 4.2.1).
+/// </summary>
+/// <param name="maxBehind">How many entries the learner may lack, as configured on the nodes.</param>
+public sealed class PromotedHasCaughtUp(int maxBehind) : Invariant
+{
+    private readonly PerNode<(Term Term, Configuration Members)?> _led = new();
+
+    public override void OnStep(NodeView node, IReadOnlyList<DurableStateView> disks)
+    {
+        var before = _led[node.Id];
+        if (node.Role == Role.Leader && before is var (term, members) && term == node.Term && !ReferenceEquals(members, node.Configuration))
+        {
+            foreach (var follower in node.Followers)
+            {
+                var behind = node.LastIndex.Value - 1 - follower.Match.Value; // The promotion itself is the last entry.
+                if (behind > maxBehind && node.Configuration.HasVoter(follower.Peer) && members.Find(follower.Peer) is { IsVoter: false })
+                    throw Broken($"{node.Id} promotes {follower.Peer}, which lacks {behind} entries");
+            }
+        }
+
+        if (before is null || !ReferenceEquals(before.Value.Members, node.Configuration) || before.Value.Term != node.Term || node.Role != Role.Leader)
+            _led[node.Id] = node.Role == Role.Leader ? (node.Term, node.Configuration) : null;
+    }
+}
