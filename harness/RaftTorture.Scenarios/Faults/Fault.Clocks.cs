@@ -50,16 +50,5 @@ public abstract partial record Fault
     }
 
     /// <summary>The clocks of the nodes are correct again.</summary>
-    public sealed record ResetClock(ImmutableArray<string> Nodes) : Fault
-    {
-        public override FaultKind Kind => FaultKind.Clock;
-
-        public override string F => "reset-clock";
-
-        public override Fault? Heal => null;
-
-        public override bool IsHeal => true;
-
-        public override string Description => string.Join(' ', Nodes);
-    }
+    public sealed record ResetClock(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Clock, "reset-clock", Nodes);
 }

@@ -22,18 +22,7 @@ public abstract partial record Fault
     }
 
     /// <summary>The file system replays its journal, and the node starts with the remaining data.</summary>
-    public sealed record RestorePower(ImmutableArray<string> Nodes) : Fault
-    {
-        public override FaultKind Kind => FaultKind.Power;
-
-        public override string F => "restore-power";
-
-        public override Fault? Heal => null;
-
-        public override bool IsHeal => true;
-
-        public override string Description => string.Join(' ', Nodes);
-    }
+    public sealed record RestorePower(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Power, "restore-power", Nodes);
 
     /// <summary>The disk misbehaves while the node runs.</summary>
     /// <param name="Nodes">The nodes.</param>
@@ -59,18 +48,7 @@ public abstract partial record Fault
     }
 
     /// <summary>The disk works again. Nodes that exited because of it are started.</summary>
-    public sealed record MendDisk(ImmutableArray<string> Nodes) : Fault
-    {
-        public override FaultKind Kind => FaultKind.Disk;
-
-        public override string F => "mend-disk";
-
-        public override Fault? Heal => null;
-
-        public override bool IsHeal => true;
-
-        public override string Description => string.Join(' ', Nodes);
-    }
+    public sealed record MendDisk(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Disk, "mend-disk", Nodes);
 
     /// <summary>Damages durable data while the node is down, then starts the node.</summary>
     /// <param name="Nodes">The nodes.</param>
@@ -101,18 +79,7 @@ public abstract partial record Fault
     /// Brings a damaged reference node back into service. If it cannot repair itself, it is replaced by a new member with an empty disk, as
     /// an operator would do. Nodes of other systems keep their damage, and the fault log records what became of them.
     /// </summary>
-    public sealed record MendData(ImmutableArray<string> Nodes) : Fault
-    {
-        public override FaultKind Kind => FaultKind.Corruption;
-
-        public override string F => "mend-data";
-
-        public override Fault? Heal => null;
-
-        public override bool IsHeal => true;
-
-        public override string Description => string.Join(' ', Nodes);
-    }
+    public sealed record MendData(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Corruption, "mend-data", Nodes);
 }
 
 /// <summary>What survives a power cut, of the writes that were not fsynced.</summary>

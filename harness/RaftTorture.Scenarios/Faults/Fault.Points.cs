@@ -35,16 +35,5 @@ public abstract partial record Fault
     }
 
     /// <summary>Restarts the nodes that a fault at a point has killed, with their existing data.</summary>
-    public sealed record LeavePoint(ImmutableArray<string> Nodes) : Fault
-    {
-        public override FaultKind Kind => FaultKind.Point;
-
-        public override string F => "leave-point";
-
-        public override Fault? Heal => null;
-
-        public override bool IsHeal => true;
-
-        public override string Description => string.Join(' ', Nodes);
-    }
+    public sealed record LeavePoint(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Point, "leave-point", Nodes);
 }

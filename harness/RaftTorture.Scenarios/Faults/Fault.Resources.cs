@@ -22,18 +22,7 @@ public abstract partial record Fault
         public override string Description => $"{string.Join(' ', Nodes)} at {Percent} %";
     }
 
-    public sealed record ReleaseCpu(ImmutableArray<string> Nodes) : Fault
-    {
-        public override FaultKind Kind => FaultKind.Cpu;
-
-        public override string F => "release-cpu";
-
-        public override Fault? Heal => null;
-
-        public override bool IsHeal => true;
-
-        public override string Description => string.Join(' ', Nodes);
-    }
+    public sealed record ReleaseCpu(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Cpu, "release-cpu", Nodes);
 
     /// <summary>Limits the memory of the nodes to about what they use. The kernel kills a node that needs more.</summary>
     /// <param name="Nodes">The nodes.</param>
@@ -52,18 +41,7 @@ public abstract partial record Fault
     }
 
     /// <summary>Removes the memory limit, and starts nodes that the kernel has killed.</summary>
-    public sealed record ReleaseMemory(ImmutableArray<string> Nodes) : Fault
-    {
-        public override FaultKind Kind => FaultKind.Memory;
-
-        public override string F => "release-memory";
-
-        public override Fault? Heal => null;
-
-        public override bool IsHeal => true;
-
-        public override string Description => string.Join(' ', Nodes);
-    }
+    public sealed record ReleaseMemory(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Memory, "release-memory", Nodes);
 
     /// <summary>Kills and starts the nodes repeatedly, whether they are ready or not. At the end all are running.</summary>
     /// <param name="Nodes">The nodes, all at the same time.</param>

@@ -27,7 +27,7 @@ public enum CutMode
 /// <summary>A fault or a heal. It is a value, so that it can be generated from a seed, recorded and repeated.</summary>
 public abstract partial record Fault
 {
-    private Fault()
+    private protected Fault()
     {
     }
 
@@ -91,18 +91,7 @@ public abstract partial record Fault
     }
 
     /// <summary>Starts nodes again with the data that they left.</summary>
-    public sealed record Start(ImmutableArray<string> Nodes) : Fault
-    {
-        public override FaultKind Kind => FaultKind.Kill;
-
-        public override string F => "start";
-
-        public override Fault? Heal => null;
-
-        public override bool IsHeal => true;
-
-        public override string Description => string.Join(' ', Nodes);
-    }
+    public sealed record Start(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Kill, "start", Nodes);
 
     /// <summary>SIGSTOP: the process freezes with its sockets open.</summary>
     public sealed record Pause(ImmutableArray<string> Nodes) : Fault
@@ -119,18 +108,7 @@ public abstract partial record Fault
     }
 
     /// <summary>SIGCONT.</summary>
-    public sealed record Resume(ImmutableArray<string> Nodes) : Fault
-    {
-        public override FaultKind Kind => FaultKind.Pause;
-
-        public override string F => "resume";
-
-        public override Fault? Heal => null;
-
-        public override bool IsHeal => true;
-
-        public override string Description => string.Join(' ', Nodes);
-    }
+    public sealed record Resume(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Pause, "resume", Nodes);
 
     /// <summary>Impairs links. Replaces any active packet fault.</summary>
     /// <param name="Links">The directed links.</param>
@@ -180,4 +158,18 @@ public abstract partial record Fault
 
         public override string Description => "all links at full speed";
     }
+}
+
+/// <summary>A heal that needs only its nodes.</summary>
+public abstract record NodesHeal(FaultKind Kind, string F, ImmutableArray<string> Nodes) : Fault
+{
+    public override FaultKind Kind { get; } = Kind;
+
+    public override string F { get; } = F;
+
+    public override Fault? Heal => null;
+
+    public override bool IsHeal => true;
+
+    public override string Description => string.Join(' ', Nodes);
 }
