@@ -254,11 +254,11 @@ internal static class PlanOptions
             (plan, method) => plan with { ClockMethod = method });
         yield return Of<string>(
             heading, ["--power-tails"], "NAMES",
-            $"What a power cut does to writes that were not fsynced: {string.Join(", ", PowerFaultGenerator.Tails)}.",
+            $"What a power cut does to writes that were not fsynced: {string.Join(", ", NodeFaults.PowerTails)}.",
             (plan, names) => plan with { PowerTails = Named("--power-tails", names) });
         yield return Of<string>(
             heading, ["--disk-faults"], "NAMES",
-            $"What happens to disks: {string.Join(", ", DiskFaultGenerator.Troubles)}.",
+            $"What happens to disks: {string.Join(", ", NodeFaults.DiskTroubles)}.",
             (plan, names) => plan with { DiskFaults = Named("--disk-faults", names) });
         yield return Of<string>(
             heading, ["--corruptions"], "NAMES",

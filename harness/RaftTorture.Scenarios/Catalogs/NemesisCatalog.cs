@@ -47,10 +47,8 @@ public static class NemesisCatalog
     /// </summary>
     internal static IEnumerable<FaultFamily> CustomFamilies(Plan plan) =>
         (plan.Nemesis.Contains(Custom) ? plan.CustomFaults ?? [Custom] : []).Select(name =>
-            new FaultFamily(name, FaultKind.Custom, NodeTargets.Choices, (_, targets) => (nodes, cluster, ref random) =>
-                NodeTargets.Draw(targets, nodes, cluster, ref random) is { IsEmpty: false } struck
-                    ? new Fault.Custom(name, struck, plan.MomentaryFaults.Contains(name))
-                    : null));
+            new FaultFamily(name, FaultKind.Custom, NodeTargets.Choices, (_, targets) =>
+                NodeFaults.Among(targets, (struck, ref _) => new Fault.Custom(name, struck, plan.MomentaryFaults.Contains(name)))));
 
     /// <summary>
     /// Whether <c>all</c> includes a kind of fault. For third-party systems it excludes faults whose heal needs a leader, such as

@@ -130,11 +130,11 @@ public sealed record Plan
     public string ClockMethod { get; init; } = "auto";
 
     /// <summary>
-    /// What a power cut leaves of writes that were not fsynced; empty for all (<see cref="Faults.PowerFaultGenerator.Tails"/>).
+    /// What a power cut leaves of writes that were not fsynced; empty for all (<see cref="Faults.NodeFaults.PowerTails"/>).
     /// </summary>
     public ImmutableArray<string> PowerTails { get; init; } = [];
 
-    /// <summary>The disk faults; empty for all (<see cref="Faults.DiskFaultGenerator.Troubles"/>).</summary>
+    /// <summary>The disk faults; empty for all (<see cref="NodeFaults.DiskTroubles"/>).</summary>
     public ImmutableArray<string> DiskFaults { get; init; } = [];
 
     /// <summary>The damage to durable data; empty for all (<see cref="Faults.CorruptionFaultGenerator.Damages"/>).</summary>

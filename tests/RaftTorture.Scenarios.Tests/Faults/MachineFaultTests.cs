@@ -56,16 +56,16 @@ public sealed class MachineFaultTests
     [Test]
     public void Power_cuts_mostly_lose_writes_and_sometimes_tear_them()
     {
-        var tails = Draw<Fault.CutPower>(PowerFaultGenerator.Among(PowerFaultGenerator.Tails, ["one"])).CountBy(fault => fault.Tail).ToDictionary();
+        var tails = Draw<Fault.CutPower>(NodeFaults.Power(NodeFaults.PowerTails, ["one"])).CountBy(fault => fault.Tail).ToDictionary();
 
         Assert.That(tails[PowerTail.Lost], Is.GreaterThan(tails[PowerTail.Torn] * 2));
-        Assert.That(Draw<Fault.CutPower>(PowerFaultGenerator.Among(["torn"], ["one"])), Has.All.Property("Tail").EqualTo(PowerTail.Torn));
+        Assert.That(Draw<Fault.CutPower>(NodeFaults.Power(["torn"], ["one"])), Has.All.Property("Tail").EqualTo(PowerTail.Torn));
     }
 
     [Test]
     public void All_disk_faults_are_generated_and_only_slow_disks_have_a_delay()
     {
-        var broken = Draw<Fault.BreakDisk>(DiskFaultGenerator.Among(DiskFaultGenerator.Troubles, ["one"])).ToList();
+        var broken = Draw<Fault.BreakDisk>(NodeFaults.Disk(NodeFaults.DiskTroubles, ["one"])).ToList();
 
         Assert.That(broken.Select(fault => fault.Trouble).Distinct(), Is.EquivalentTo(Enum.GetValues<DiskTrouble>()));
         Assert.That(broken.Where(fault => fault.Trouble == DiskTrouble.Slow).Select(fault => fault.DelayMs), Has.All.InRange(50, 500));
@@ -98,7 +98,7 @@ public sealed class MachineFaultTests
 
     [Test]
     public void A_node_that_stays_damaged_is_spared_other_faults() => Assert.That(
-        Draw<Fault.Kill>(KillFaultGenerator.Among(["all"]), Calm with { Damaged = ["n2"] })[0].Nodes, Is.EquivalentTo(Nodes.Remove("n2")));
+        Draw<Fault.Kill>(NodeFaults.Kill(["all"]), Calm with { Damaged = ["n2"] })[0].Nodes, Is.EquivalentTo(Nodes.Remove("n2")));
 
     [Test]
     public void A_removed_member_counts_towards_the_damaged_minority()
@@ -121,7 +121,7 @@ public sealed class MachineFaultTests
     [Test]
     public void A_node_that_starts_under_a_CPU_limit_gets_at_least_ten_percent()
     {
-        var starved = Draw<Fault.StarveCpu>(CpuFaultGenerator.Among(["one"])).ToList();
+        var starved = Draw<Fault.StarveCpu>(NodeFaults.Cpu(["one"])).ToList();
 
         Assert.That(starved.Where(fault => fault.FromStart).Select(fault => fault.Percent).Min(), Is.EqualTo(10));
         Assert.That(starved.Select(fault => fault.Percent).Min(), Is.EqualTo(1));
@@ -130,7 +130,7 @@ public sealed class MachineFaultTests
 
     [Test]
     public void Memory_is_squeezed_to_about_what_is_used() =>
-        Assert.That(Draw<Fault.SqueezeMemory>(MemoryFaultGenerator.Among(["one"])).Select(fault => fault.Percent), Has.All.InRange(90, 110));
+        Assert.That(Draw<Fault.SqueezeMemory>(NodeFaults.Memory(["one"])).Select(fault => fault.Percent), Has.All.InRange(90, 110));
 
     [Test]
     public void Restart_storms_are_quick_and_rolling_restarts_cover_all_running_nodes()
@@ -199,7 +199,7 @@ public sealed class MachineFaultTests
     [Test]
     public void The_primaries_target_selects_all_nodes_that_claim_to_lead()
     {
-        var killed = Draw<Fault.Kill>(KillFaultGenerator.Among(["primaries"])).First();
+        var killed = Draw<Fault.Kill>(NodeFaults.Kill(["primaries"])).First();
 
         Assert.That(killed.Nodes, Is.EquivalentTo(new[] { "n1", "n4" }));
     }

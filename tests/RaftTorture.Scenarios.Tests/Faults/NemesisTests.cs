@@ -71,8 +71,8 @@ public sealed class NemesisTests
     [Test]
     public void Kills_hit_from_one_node_to_all_and_pauses_at_most_a_majority()
     {
-        var kills = Draw(KillFaultGenerator.Among(NodeTargets.Choices), ClusterView.Nothing).Cast<Fault.Kill>().Select(fault => fault.Nodes.Length).Distinct();
-        var pauses = Draw(PauseFaultGenerator.Among(PauseFaultGenerator.Choices), ClusterView.Nothing).Cast<Fault.Pause>().Select(fault => fault.Nodes.Length).Distinct();
+        var kills = Draw(NodeFaults.Kill(NodeTargets.Choices), ClusterView.Nothing).Cast<Fault.Kill>().Select(fault => fault.Nodes.Length).Distinct();
+        var pauses = Draw(NodeFaults.Pause(NodeFaults.PauseTargets), ClusterView.Nothing).Cast<Fault.Pause>().Select(fault => fault.Nodes.Length).Distinct();
 
         Assert.That(kills, Is.EquivalentTo(new[] { 1, 2, 3, 5 }));
         Assert.That(pauses, Is.EquivalentTo(new[] { 1, 2, 3 }));
@@ -81,7 +81,7 @@ public sealed class NemesisTests
     [Test]
     public void A_pause_never_hits_both_nodes_of_a_two_node_cluster()
     {
-        var pause = PauseFaultGenerator.Among(["majority"]);
+        var pause = NodeFaults.Pause(["majority"]);
         var random = new SeededRandom(1);
 
         Assert.That(((Fault.Pause)pause(["n1", "n2"], ClusterView.Nothing, ref random)!).Nodes, Has.Length.EqualTo(1));
@@ -91,7 +91,7 @@ public sealed class NemesisTests
     public void A_paused_or_killed_node_is_not_killed_again()
     {
         var held = new ClusterView("n1", [new Fault.Pause(["n1", "n2"]), new Fault.Kill(["n3"])]);
-        var struck = Draw(KillFaultGenerator.Among(NodeTargets.Choices), held).Cast<Fault.Kill>().SelectMany(fault => fault.Nodes).Distinct();
+        var struck = Draw(NodeFaults.Kill(NodeTargets.Choices), held).Cast<Fault.Kill>().SelectMany(fault => fault.Nodes).Distinct();
 
         Assert.That(struck, Is.EquivalentTo(new[] { "n4", "n5" }));
     }
@@ -99,7 +99,7 @@ public sealed class NemesisTests
     [Test]
     public void A_family_waits_while_every_node_is_under_another_fault()
     {
-        var cycle = new FaultCycle(Nodes, KillFaultGenerator.Among(NodeTargets.Choices), new SeededRandom(1));
+        var cycle = new FaultCycle(Nodes, NodeFaults.Kill(NodeTargets.Choices), new SeededRandom(1));
         var context = new Context(0, 0, [0]) { Cluster = new ClusterView(null, [new Fault.Pause(Nodes)]) };
 
         Assert.That(cycle.Next(context), Is.InstanceOf<Step<Fault>.Pending>());
@@ -155,7 +155,7 @@ public sealed class NemesisTests
     public void Snapshots_are_requested_from_one_or_more_running_members()
     {
         var view = new ClusterView("n1", [new Fault.Kill(["n2"]), new Fault.Shrink("n3")]);
-        var drawn = Draw(SnapshotFaultGenerator.Among(NodeTargets.Choices), view).Cast<Fault.TakeSnapshot>().ToList();
+        var drawn = Draw(NodeFaults.Snapshot(NodeTargets.Choices), view).Cast<Fault.TakeSnapshot>().ToList();
 
         Assert.That(drawn.SelectMany(fault => fault.Nodes).Distinct(), Is.EquivalentTo(new[] { "n1", "n4", "n5" }));
         Assert.That(drawn.Select(fault => fault.Nodes.Length).Distinct(), Is.EquivalentTo(new[] { 1, 3 }));

@@ -90,7 +90,7 @@ public sealed class TriggerTests
     [Test]
     public void An_observation_that_went_stale_while_the_nemesis_was_busy_is_dropped()
     {
-        var trigger = new TriggeredFaults(TriggerText.Parse("kill one when leader-elected"), KillFaultGenerator.Among(["one"]), Plan, new SeededRandom(1));
+        var trigger = new TriggeredFaults(TriggerText.Parse("kill one when leader-elected"), NodeFaults.Kill(["one"]), Plan, new SeededRandom(1));
         var armed = ((Step<Fault>.Pending)trigger.Next(At(0))).Then;
 
         Assert.That(armed.Next(At(3900 * Ms)), Is.InstanceOf<Step<Fault>.Emit>());

@@ -15,8 +15,8 @@ public static class ClockFaultGenerator
     /// <summary>
     /// Targets only running nodes, because the clock of a stopped or paused process cannot be read. Returns null if there are none.
     /// </summary>
-    public static DrawFault Among(ImmutableArray<string> ways, ImmutableArray<string> targets) => (nodes, cluster, ref random) =>
-        NodeTargets.Draw(targets, nodes, cluster, ref random) is { IsEmpty: false } struck ? Draw(random.Pick(ways), struck, ref random) : null;
+    public static DrawFault Among(ImmutableArray<string> ways, ImmutableArray<string> targets) =>
+        NodeFaults.Among(targets, (struck, ref random) => Draw(random.Pick(ways), struck, ref random));
 
     private static Fault Draw(string way, ImmutableArray<string> nodes, ref SeededRandom random) => way switch
     {

@@ -40,9 +40,9 @@ public sealed record FaultFilter(string What, string Family, Func<Plan, Immutabl
 
     public static readonly FaultFilter ClockFaults = new("clock fault", "clock", plan => plan.ClockFaults, _ => Faults.ClockFaultGenerator.Ways);
 
-    public static readonly FaultFilter PowerTails = new("power tail", "power", plan => plan.PowerTails, _ => PowerFaultGenerator.Tails);
+    public static readonly FaultFilter PowerTails = new("power tail", "power", plan => plan.PowerTails, _ => NodeFaults.PowerTails);
 
-    public static readonly FaultFilter DiskFaults = new("disk fault", "disk", plan => plan.DiskFaults, _ => Faults.DiskFaultGenerator.Troubles);
+    public static readonly FaultFilter DiskFaults = new("disk fault", "disk", plan => plan.DiskFaults, _ => NodeFaults.DiskTroubles);
 
     public static readonly FaultFilter Corruptions = new("corruption", "corruption", plan => plan.Corruptions, _ => CorruptionFaultGenerator.Damages);
 
@@ -74,22 +74,22 @@ public static class FamilyCatalog
     [
         new("partition", FaultKind.Partition, PartitionFaultGenerator.Shapes, (plan, shapes) =>
             PartitionFaultGenerator.Among(plan.Traits().HasPackets, shapes)),
-        new("kill", FaultKind.Kill, NodeTargets.Choices, (_, targets) => KillFaultGenerator.Among(targets)),
-        new("pause", FaultKind.Pause, PauseFaultGenerator.Choices, (_, targets) => PauseFaultGenerator.Among(targets)),
+        new("kill", FaultKind.Kill, NodeTargets.Choices, (_, targets) => NodeFaults.Kill(targets)),
+        new("pause", FaultKind.Pause, NodeFaults.PauseTargets, (_, targets) => NodeFaults.Pause(targets)),
         new("packet", FaultKind.Packet, [], (plan, _) => PacketFaultGenerator.Among(FaultFilter.PacketBehaviors.Of(plan))),
         new("clock", FaultKind.Clock, NodeTargets.Choices, (plan, targets) =>
             ClockFaultGenerator.Among(FaultFilter.ClockFaults.Of(plan), targets)),
         new("power", FaultKind.Power, NodeTargets.Choices, (plan, targets) =>
-            PowerFaultGenerator.Among(FaultFilter.PowerTails.Of(plan), targets)),
+            NodeFaults.Power(FaultFilter.PowerTails.Of(plan), targets)),
         new("disk", FaultKind.Disk, NodeTargets.Choices, (plan, targets) =>
-            DiskFaultGenerator.Among(FaultFilter.DiskFaults.Of(plan), targets)),
+            NodeFaults.Disk(FaultFilter.DiskFaults.Of(plan), targets)),
         new("corruption", FaultKind.Corruption, CorruptionFaultGenerator.Choices, CorruptionFaultGenerator.For),
-        new("cpu", FaultKind.Cpu, NodeTargets.Choices, (_, targets) => CpuFaultGenerator.Among(targets)),
-        new("memory", FaultKind.Memory, NodeTargets.Choices, (_, targets) => MemoryFaultGenerator.Among(targets)),
+        new("cpu", FaultKind.Cpu, NodeTargets.Choices, (_, targets) => NodeFaults.Cpu(targets)),
+        new("memory", FaultKind.Memory, NodeTargets.Choices, (_, targets) => NodeFaults.Memory(targets)),
         new("restart", FaultKind.Restart, NodeTargets.Choices, (plan, targets) =>
             RestartFaultGenerator.Among(plan.HasOtherVersion, targets)),
         new("transfer", FaultKind.Transfer, [], (_, _) => TransferFaultGenerator.Draw),
-        new("snapshot", FaultKind.Snapshot, NodeTargets.Choices, (_, targets) => SnapshotFaultGenerator.Among(targets)),
+        new("snapshot", FaultKind.Snapshot, NodeTargets.Choices, (_, targets) => NodeFaults.Snapshot(targets)),
         new("membership", FaultKind.Membership, MembershipFaultGenerator.Choices, (plan, targets) => plan.System == Plan.ReferenceSystem
             ? MembershipFaultGenerator.Among(mayStay: true, mayReplace: WorldCatalog.Has(plan.World, FaultKind.Corruption), targets)
             : MembershipFaultGenerator.Among(mayStay: false, mayReplace: true, targets)),

@@ -25,8 +25,6 @@ public static class PointFaultGenerator
 
     /// <summary>Generates the fault that a plan names.</summary>
     /// <param name="target">One of <see cref="NodeTargets.Choices"/>; null for the first node that reaches the point.</param>
-    public static DrawFault At(PointFault strike, string? target) => (nodes, cluster, ref random) =>
-        NodeTargets.Draw([target ?? "all"], nodes, cluster, ref random) is { IsEmpty: false } struck
-            ? new Fault.StrikePoint(struck, strike, HitsAll: target is not null)
-            : null;
+    public static DrawFault At(PointFault strike, string? target) =>
+        NodeFaults.Among([target ?? "all"], (struck, ref _) => new Fault.StrikePoint(struck, strike, HitsAll: target is not null));
 }
