@@ -36,12 +36,40 @@ internal static class NodeConnector
             throw new IOException($"no connection to {authority}: {why}", refused);
         }
     }
+
+    /// <summary>Whether a port accepts a connection within the time of a status query.</summary>
+    public static Task<bool> IsListeningAsync(string authority, CancellationToken cancellation)
+    {
+        return NoAnswerErrors.AskWithinAsync(Http.NodeQuestions.DefaultTimeout, ConnectAsync, cancellation);
+
+        async Task<bool> ConnectAsync(CancellationToken soon)
+        {
+            await using var connection = await OpenAsync(authority, soon);
+            return true;
+        }
+    }
 }
 
 /// <summary>Recognizes the exceptions that mean a node gave no valid answer.</summary>
 /// <remarks>If a connection is reset while it is being opened, .NET throws a bare <see cref="SocketException"/> ("not connected").</remarks>
 internal static class NoAnswerErrors
 {
+    /// <summary>Asks a node with a time limit. Returns the default value if there is no valid answer in time.</summary>
+    public static async Task<T?> AskWithinAsync<T>(TimeSpan limit, Func<CancellationToken, Task<T>> askAsync, CancellationToken cancellation)
+    {
+        using var soon = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        soon.CancelAfter(limit);
+        try
+        {
+            return await askAsync(soon.Token);
+        }
+        catch (Exception silent) when (Is(silent))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            return default;
+        }
+    }
+
     /// <remarks>The last two are what gzip and Brotli throw for a damaged body.</remarks>
     public static bool Is(Exception thrown) =>
         thrown is HttpRequestException or IOException or SocketException or OperationCanceledException or JsonException

@@ -266,7 +266,7 @@ internal sealed class ProgramClient(ProgramSystem system, NodePlace place) : ICl
 {
     public async Task<Completion> InvokeAsync(Operation operation, CancellationToken deadline)
     {
-        if (!await PortProbe.IsHeardAsync(place.Address, deadline))
+        if (!await NodeConnector.IsListeningAsync(place.Address, deadline))
             return new Completion.Fail($"no process listens on {place.Address}");
         try
         {

@@ -109,7 +109,7 @@ internal sealed class LoneNode : IWorldNode, IStarter, ISystem, IAsyncDisposable
     public bool AnswersWhenReady { get; set; } = true;
 
     public Task<bool> IsReadyAsync(NodeEndpoint endpoint, CancellationToken cancellation) =>
-        AnswersWhenReady ? Api.IsHealthyAsync(cancellation) : PortProbe.IsHeardAsync($"127.0.0.1:{_port}", cancellation);
+        AnswersWhenReady ? Api.IsHealthyAsync(cancellation) : NodeConnector.IsListeningAsync($"127.0.0.1:{_port}", cancellation);
 
     public NodeLaunch LaunchOf(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all, bool joins = false) => throw new NotSupportedException();
 

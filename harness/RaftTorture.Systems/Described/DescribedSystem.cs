@@ -245,7 +245,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     public async Task<bool> IsReadyAsync(NodeEndpoint endpoint, CancellationToken cancellation) => target.Ready.Path is not null
         ? await _readyPages.AskAsync(endpoint.Node, new(HttpMethod.Get, $"http://{ReadyAddressOf(endpoint)}"), cancellation)
             is { Status: 200 }
-        : await PortProbe.IsHeardAsync(endpoint.ReachOf(target.Ready.Port), cancellation);
+        : await NodeConnector.IsListeningAsync(endpoint.ReachOf(target.Ready.Port), cancellation);
 
     public string ReadyAddressOf(NodeEndpoint endpoint) =>
         $"{endpoint.ReachOf(target.Ready.Port)}{target.Ready.Path?.Fill(WordsOf(endpoint))}";

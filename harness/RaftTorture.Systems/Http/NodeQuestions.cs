@@ -25,17 +25,13 @@ internal sealed class NodeQuestions(TimeSpan? patience = null) : IDisposable
 
     /// <summary>The answer, whatever its status, or null if none arrives in time.</summary>
     public Task<HttpOutcome.Answered?> GetAsync(NodeEndpoint endpoint, int port, string path, CancellationToken cancellation) =>
-        WithTimeoutAsync(
-            async soon => await HttpOutcome.Answered.ReadAsync(await _http.GetAsync(UriOf(endpoint, port, path), soon), soon),
-            cancellation);
+        SendAsync(new(HttpMethod.Get, UriOf(endpoint, port, path)), cancellation);
 
     /// <inheritdoc cref="GetAsync"/>
-    public async Task<HttpOutcome.Answered?> PostAsync(NodeEndpoint endpoint, int port, string path, string json, CancellationToken cancellation)
+    public Task<HttpOutcome.Answered?> PostAsync(NodeEndpoint endpoint, int port, string path, string json, CancellationToken cancellation)
     {
-        using var body = new StringContent(json, Encoding.UTF8, "application/json");
-        return await WithTimeoutAsync(
-            async soon => await HttpOutcome.Answered.ReadAsync(await _http.PostAsync(UriOf(endpoint, port, path), body, soon), soon),
-            cancellation);
+        var body = new StringContent(json, Encoding.UTF8, "application/json");
+        return SendAsync(new(HttpMethod.Post, UriOf(endpoint, port, path)) { Content = body }, cancellation);
     }
 
     /// <inheritdoc cref="GetAsync"/>
@@ -43,7 +39,7 @@ internal sealed class NodeQuestions(TimeSpan? patience = null) : IDisposable
     public async Task<HttpOutcome.Answered?> SendAsync(HttpRequestMessage request, CancellationToken cancellation)
     {
         using (request)
-            return await WithTimeoutAsync(AskAsync, cancellation);
+            return await NoAnswerErrors.AskWithinAsync(_timeout, AskAsync, cancellation);
 
         async Task<HttpOutcome.Answered> AskAsync(CancellationToken soon) =>
             await HttpOutcome.Answered.ReadAsync(await _http.SendAsync(request, soon), soon);
@@ -53,28 +49,12 @@ internal sealed class NodeQuestions(TimeSpan? patience = null) : IDisposable
     /// <param name="sendAsync">Sends a request with another client, and gets the time limit.</param>
     public async Task<HttpOutcome.Answered?> AskAsync(Func<CancellationToken, Task<HttpOutcome>> sendAsync, CancellationToken cancellation)
     {
-        var outcome = await WithTimeoutAsync(sendAsync, cancellation);
+        var outcome = await NoAnswerErrors.AskWithinAsync(_timeout, sendAsync, cancellation);
         cancellation.ThrowIfCancellationRequested();
         return outcome as HttpOutcome.Answered;
     }
 
     public void Dispose() => _http.Dispose();
-
-    private async Task<T?> WithTimeoutAsync<T>(Func<CancellationToken, Task<T>> askAsync, CancellationToken cancellation)
-        where T : class
-    {
-        using var soon = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        soon.CancelAfter(_timeout);
-        try
-        {
-            return await askAsync(soon.Token);
-        }
-        catch (Exception silent) when (NoAnswerErrors.Is(silent))
-        {
-            cancellation.ThrowIfCancellationRequested();
-            return null;
-        }
-    }
 
     private static Uri UriOf(NodeEndpoint endpoint, int port, string path) => new($"http://{endpoint.ReachOf(port)}{path}");
 }

@@ -113,19 +113,14 @@ internal sealed class RedisSentinelSystem(SystemContext setting, string program)
     }
 
     /// <returns>Null if no reply arrives in time.</returns>
-    private static async Task<RespReply?> AskAsync(NodeEndpoint endpoint, int port, CancellationToken cancellation, params string[] command)
+    private static Task<RespReply?> AskAsync(NodeEndpoint endpoint, int port, CancellationToken cancellation, params string[] command)
     {
-        using var soon = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        soon.CancelAfter(QueryTimeout);
-        try
+        return NoAnswerErrors.AskWithinAsync(QueryTimeout, ConnectAndAskAsync, cancellation);
+
+        async Task<RespReply> ConnectAndAskAsync(CancellationToken soon)
         {
-            using var connection = await RespConnection.OpenAsync(endpoint.ReachOf(port), soon.Token);
-            return await connection.AskAsync(soon.Token, command);
-        }
-        catch (Exception silent) when (NoAnswerErrors.Is(silent))
-        {
-            cancellation.ThrowIfCancellationRequested();
-            return null;
+            using var connection = await RespConnection.OpenAsync(endpoint.ReachOf(port), soon);
+            return await connection.AskAsync(soon, command);
         }
     }
 }

@@ -12,7 +12,8 @@ internal sealed class NodeApi(HttpClient http, Uri address) : INodeApi
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromMilliseconds(300);
 
     /// <summary>True if <c>GET /healthz</c> returns success in time.</summary>
-    public Task<bool> IsHealthyAsync(CancellationToken cancellation) => WithTimeoutAsync(
+    public Task<bool> IsHealthyAsync(CancellationToken cancellation) => NoAnswerErrors.AskWithinAsync(
+        RequestTimeout,
         async soon =>
         {
             using var answer = await http.GetAsync(new Uri(address, "/healthz"), soon);
@@ -20,24 +21,8 @@ internal sealed class NodeApi(HttpClient http, Uri address) : INodeApi
         },
         cancellation);
 
-    public Task<NodeStatusDto?> StatusAsync(CancellationToken cancellation) =>
-        WithTimeoutAsync(soon => http.GetFromJsonAsync(new Uri(address, "/status"), KvJson.Default.NodeStatusDto, soon), cancellation);
-
-    /// <summary>Sends a query with a short timeout. Returns the default value if there is no answer in time.</summary>
-    private static async Task<T?> WithTimeoutAsync<T>(Func<CancellationToken, Task<T>> ask, CancellationToken cancellation)
-    {
-        using var soon = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        soon.CancelAfter(RequestTimeout);
-        try
-        {
-            return await ask(soon.Token);
-        }
-        catch (Exception silent) when (NoAnswerErrors.Is(silent))
-        {
-            cancellation.ThrowIfCancellationRequested();
-            return default;
-        }
-    }
+    public Task<NodeStatusDto?> StatusAsync(CancellationToken cancellation) => NoAnswerErrors.AskWithinAsync(
+        RequestTimeout, soon => http.GetFromJsonAsync(new Uri(address, "/status"), KvJson.Default.NodeStatusDto, soon), cancellation);
 }
 
 /// <summary>Requests to the administrative port of the reference node.</summary>

@@ -168,7 +168,7 @@ internal sealed class SshCluster : IKernel
         foreach (var authority in _ports.Select(port => $"{AddressOf(host)}:{port}"))
         {
             // Behind a jump host, the same private address may belong to another machine than here.
-            if (await PortProbe.IsHeardAsync(authority, cancellation))
+            if (await NodeConnector.IsListeningAsync(authority, cancellation))
                 throw new ClusterException(
                     $"something answers at {authority}, but not host {host.Name}: clients need a direct route to it");
         }
