@@ -52,7 +52,6 @@ public static class StandardOutput
 }
 
 /// <summary>Writes to another writer until that fails, and then nowhere.</summary>
-/// <param name="inner">The other writer.</param>
 /// <param name="hasFailed">Whether the last write has failed without an exception.</param>
 /// <param name="lost">Called once, after the failure.</param>
 internal sealed class LossyWriter(TextWriter inner, Func<bool> hasFailed, Action lost) : TextWriter

@@ -22,10 +22,8 @@ internal sealed class SimulatedCluster
     private readonly (int FromLife, int ToLife)[,] _connections;
     private long _requests;
 
-    /// <param name="setup">The settings of all nodes.</param>
     /// <param name="nodes">The number of nodes, spare ones included.</param>
     /// <param name="climate">The network conditions without faults.</param>
-    /// <param name="prng">The source of all random choices.</param>
     /// <param name="story">The first line of the description when an invariant is violated.</param>
     /// <param name="overlooked">The names of disabled invariants.</param>
     /// <param name="trace">Records all events; null for no trace.</param>

@@ -21,5 +21,4 @@ public sealed record CustomFault(
 /// <summary>A running node that a <see cref="CustomFault"/> is applied to.</summary>
 /// <param name="Endpoint">Its name, addresses and data directory.</param>
 /// <param name="ProcessId">The id of its process, on the machine that runs it.</param>
-/// <param name="All">All nodes.</param>
 public sealed record FaultedNode(NodeEndpoint Endpoint, int ProcessId, IReadOnlyList<NodeEndpoint> All);

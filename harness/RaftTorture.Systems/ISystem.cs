@@ -118,7 +118,6 @@ public interface ISystem
 
     /// <summary>Prepares the cluster after its first start, for example by joining a member or creating a bucket.</summary>
     /// <param name="node">The node that has become ready; null when all are.</param>
-    /// <param name="all">All nodes.</param>
     /// <exception cref="ClusterException">It does not succeed. The message has the reason.</exception>
     Task SetUpAsync(NodeEndpoint? node, IReadOnlyList<NodeEndpoint> all, CancellationToken cancellation) => Task.CompletedTask;
 
@@ -140,7 +139,6 @@ public interface ISystem
         ObserveAsync(endpoint, cancellation);
 
     /// <summary>The command line of a node. It is the same at every start.</summary>
-    /// <param name="endpoint">The node.</param>
     /// <param name="all">The initial members of the cluster, including this node.</param>
     /// <param name="joins">Whether the node joins an existing cluster and waits to be added.</param>
     NodeLaunch LaunchOf(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all, bool joins = false);
@@ -191,7 +189,6 @@ public interface ISystem
     /// </summary>
     /// <param name="process">The process of the history.</param>
     /// <param name="node">The node to contact first.</param>
-    /// <param name="all">All nodes.</param>
     IClient OpenClient(ProcessId process, string node, IReadOnlyList<NodeEndpoint> all);
 }
 

@@ -4,7 +4,6 @@ using System.Net;
 namespace RaftTorture.Systems;
 
 /// <summary>The address and data directory of a node.</summary>
-/// <param name="Node">The name of the node.</param>
 /// <param name="Address">Its own address in the cluster's network. Peers and faults use it.</param>
 /// <param name="DataDirectory">Its data directory, as seen by the node.</param>
 public sealed record NodeEndpoint(string Node, IPAddress Address, string DataDirectory)

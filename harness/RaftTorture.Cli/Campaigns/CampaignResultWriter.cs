@@ -14,7 +14,6 @@ internal static class CampaignResultWriter
 {
     /// <param name="directory">The directory for its files; it is created if necessary.</param>
     /// <param name="trend">A file with a line for each campaign, to which this one is added; null for none.</param>
-    /// <param name="output">Receives the result.</param>
     /// <param name="error">Receives problems with the files, which do not affect the verdict.</param>
     /// <returns>One of <see cref="ExitCode"/>.</returns>
     public static int Write(

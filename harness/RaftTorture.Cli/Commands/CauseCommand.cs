@@ -85,7 +85,6 @@ public static class CauseCommand
 
     /// <summary>Shrinks a run, because a smaller one has fewer events to try, and finds its cause.</summary>
     /// <param name="failing">A run with a finding.</param>
-    /// <param name="hooks">The hooks of its nodes.</param>
     /// <param name="isShrunk">Whether the run is already shrunk, so that it is used as it is.</param>
     /// <returns>The run that was searched; its cause, or null if no single event is decisive; and whether the search timed out.</returns>
     internal static (RunResult Run, FindingCause? Cause, bool IsOutOfTime) Search(RunResult failing, ReplicaHooks hooks, bool isShrunk, Throttle progress, CancellationToken interrupt)

@@ -46,7 +46,6 @@ public static class ExploreCommand
 /// <param name="hooks">The nodes' behaviour: correct, or that of a mutant.</param>
 /// <param name="timeLimit">For each model.</param>
 /// <param name="maxDepth">Steps from the start.</param>
-/// <param name="output">Receives the progress and the result.</param>
 internal sealed class ModelSearch(ReplicaHooks hooks, TimeSpan timeLimit, int maxDepth, TextWriter output)
 {
     /// <summary>Stops at the first model in which an invariant breaks.</summary>

@@ -17,7 +17,6 @@ namespace RaftTorture.Cli.Commands;
 
 /// <summary>An option of <c>run</c> that sets one field of the plan.</summary>
 /// <param name="Heading">The heading above it in <c>--help</c>.</param>
-/// <param name="Option">The option.</param>
 /// <param name="Apply">Sets the field if the option is given, and otherwise leaves the plan as it is.</param>
 public sealed record PlanOption(string Heading, Option Option, Func<ParseResult, Plan, Plan> Apply);
 

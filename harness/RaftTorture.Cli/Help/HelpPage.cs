@@ -3,7 +3,6 @@ using System.CommandLine;
 namespace RaftTorture.Cli.Help;
 
 /// <summary>Prints what <c>--help</c> shows: usage, description, examples, and two columns of names and meanings.</summary>
-/// <param name="output">Receives the page.</param>
 /// <param name="width">The longest line, in characters.</param>
 internal sealed class HelpPage(TextWriter output, int width)
 {

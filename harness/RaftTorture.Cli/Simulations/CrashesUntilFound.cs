@@ -20,7 +20,6 @@ internal sealed record CrashesUntilFound(int Findings, int Runs, long Crashes)
     /// most promising faults it moves on to the next seed.
     /// </summary>
     /// <param name="enough">The number of findings after which it ends.</param>
-    /// <param name="most">The maximum number of runs.</param>
     public static CrashesUntilFound ByPoints(ReplicaHooks hooks, ulong seed, int enough, int most, FirstOf firstOf)
     {
         var all = Nothing;

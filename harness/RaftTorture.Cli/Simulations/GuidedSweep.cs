@@ -8,11 +8,8 @@ namespace RaftTorture.Cli.Simulations;
 /// <summary>Runs a guided search on all cores. The results do not depend on the number of cores.</summary>
 internal static class GuidedSweep
 {
-    /// <param name="seed">The seed of the search.</param>
-    /// <param name="count">The number of runs.</param>
     /// <param name="hooks">The nodes' behaviour: correct, or that of a mutant.</param>
     /// <param name="tally">Receives the coverage of each run; null if it is not wanted.</param>
-    /// <param name="progress">Receives the progress.</param>
     /// <param name="interrupt">No round starts after this.</param>
     public static GuidedResult Play(
         ulong seed, int count, ReplicaHooks hooks, CoverageTally? tally, Throttle progress, CancellationToken interrupt)

@@ -20,7 +20,6 @@ internal sealed class KillMatrixRunner(IEnumerable<Mutant> mutants, ulong firstS
     private readonly TestedNode[] _mutants = [.. mutants.Select(mutant => new TestedNode(mutant, isGuided ? new(firstSeed) : null))];
     private int _seeds;
 
-    /// <param name="progress">Receives the progress.</param>
     /// <param name="interrupt">Stops after the current round.</param>
     /// <returns>A row for correct nodes, and one for each mutant.</returns>
     public IReadOnlyList<KillRow> Play(Throttle progress, CancellationToken interrupt)

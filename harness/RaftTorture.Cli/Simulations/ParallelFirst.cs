@@ -5,7 +5,6 @@ namespace RaftTorture.Cli.Simulations;
 /// <summary>Finds the first index for which a condition holds, on all cores. The result does not depend on the number of cores.</summary>
 internal static class ParallelFirst
 {
-    /// <param name="cancellation">Stops the search.</param>
     public static FirstOf Until(CancellationToken cancellation) => (count, holds) =>
     {
         var gate = new Lock();

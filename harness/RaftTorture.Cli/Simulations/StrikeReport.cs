@@ -10,7 +10,6 @@ namespace RaftTorture.Cli.Simulations;
 /// </summary>
 /// <param name="seed">The seed of the recorded run.</param>
 /// <param name="mutant">The mutant that ran; null for correct nodes.</param>
-/// <param name="output">Receives the lines.</param>
 internal sealed class StrikeReport(ulong seed, Mutant? mutant, TextWriter output)
 {
     /// <summary>Runs <c>raft-torture sim --points</c>: injects a fault at every disk call and message.</summary>
@@ -92,7 +91,6 @@ internal sealed class StrikeReport(ulong seed, Mutant? mutant, TextWriter output
 }
 
 /// <summary>The part of a strike's run that is kept when there are thousands.</summary>
-/// <param name="Hash">The hash of the run.</param>
 /// <param name="Found">The finding; null if there is none.</param>
 /// <param name="Sentence">Describes the finding, or why the run is unknown; null if it is valid.</param>
 internal sealed record StrikeResult(PointStrike Strike, ulong Hash, Signature? Found, string? Sentence)

@@ -27,7 +27,6 @@ internal sealed class StillWorking : IDisposable
 }
 
 /// <summary>Prints progress lines, but not too often.</summary>
-/// <param name="output">Receives the lines.</param>
 /// <param name="pause">The minimum time before the first line, and between two lines.</param>
 internal sealed class Throttle(TextWriter output, TimeSpan pause)
 {

@@ -5,7 +5,6 @@ public static class AtomicFile
 {
     public static void Write(string path, string text) => Write(path, [text]);
 
-    /// <param name="path">The file.</param>
     /// <param name="text">The content in pieces, because it may be long.</param>
     /// <param name="beforeRename">Receives the path of the complete temporary file. If it throws, nothing is replaced.</param>
     public static void Write(string path, IEnumerable<string> text, Action<string>? beforeRename = null)

@@ -28,7 +28,6 @@ public static class PlanYaml
     }
 
     /// <summary>Reads a plan. <see cref="PlanValidation"/> checks whether its values make sense.</summary>
-    /// <param name="yaml">The text of the file.</param>
     /// <param name="file">The file name for error messages.</param>
     /// <exception cref="PlanException">The text is not a plan, or it has no seed. The message has the line and the reason.</exception>
     public static Plan Parse(string yaml, string file = "plan")
@@ -39,7 +38,6 @@ public static class PlanYaml
             : throw new YamlRecordReader(file).Refusal(root, "seed is missing: add one, such as seed: 1");
     }
 
-    /// <param name="root">The fields of the file.</param>
     /// <param name="file">The file name for error messages.</param>
     /// <exception cref="PlanException">A field is unknown, or has a wrong value. The message has the line and the reason.</exception>
     public static Plan Parse(YamlMappingNode root, string file)

@@ -15,7 +15,6 @@ public static class TextFile
     /// <returns>The path itself, or that of the same file with <c>.gz</c> if only that one exists.</returns>
     public static string Find(string path) => !File.Exists(path) && File.Exists($"{path}.gz") ? $"{path}.gz" : path;
 
-    /// <param name="path">The path of the file.</param>
     /// <param name="maxMebibytes">The limit of its size after unpacking; null for none.</param>
     /// <exception cref="PlanException">The file is not text, or is too large: file, line and reason.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>

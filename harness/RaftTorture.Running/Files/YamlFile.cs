@@ -15,7 +15,6 @@ public static class YamlFile
     /// <inheritdoc cref="TextFile.Read"/>
     public static string Read(string path) => TextFile.Read(path, MaxMebibytes);
 
-    /// <param name="yaml">The text of the file.</param>
     /// <param name="file">The file name for error messages.</param>
     /// <exception cref="PlanException">The text is not YAML, or its root is not a mapping: file, line and reason.</exception>
     public static YamlMappingNode RootOf(string yaml, string file, bool mayBeEmpty = false) => Load(yaml, file).Documents switch
@@ -26,7 +25,6 @@ public static class YamlFile
         _ => throw new PlanException($"{file}, line 1: there must be a name and a value on each line, such as seed: 1"),
     };
 
-    /// <param name="yaml">The text of the file.</param>
     /// <param name="file">The file name for error messages.</param>
     /// <exception cref="PlanException">The text is not YAML, or is past a limit: file, line and reason.</exception>
     public static YamlStream Load(string yaml, string file)

@@ -17,7 +17,6 @@ public sealed class YamlRecordReader(string file, ScalarTexts? texts = null)
     public object Read(Type record, YamlNode node) => Read(node, fields => Create(record, node, fields), record);
 
     /// <param name="record">Has the values of missing fields, and receives the others.</param>
-    /// <param name="node">The fields of the file.</param>
     /// <exception cref="PlanException">The first field that is unknown or wrong: file, line and reason.</exception>
     public object Read(object record, YamlNode node) => Read(node, fields => Fill(record, node, fields), record.GetType());
 

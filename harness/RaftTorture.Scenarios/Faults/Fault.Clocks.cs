@@ -6,7 +6,6 @@ namespace RaftTorture.Scenarios.Faults;
 public abstract partial record Fault
 {
     /// <summary>The wall clock of the nodes jumps once.</summary>
-    /// <param name="Nodes">The nodes.</param>
     /// <param name="OffsetMs">Milliseconds; negative for a jump backwards.</param>
     public sealed record BumpClock(ImmutableArray<string> Nodes, long OffsetMs) : Fault
     {
@@ -20,7 +19,6 @@ public abstract partial record Fault
     }
 
     /// <summary>The wall clock of the nodes alternates between the right time and a wrong one.</summary>
-    /// <param name="Nodes">The nodes.</param>
     /// <param name="DeltaMs">The error of the wrong time, milliseconds.</param>
     /// <param name="PeriodMs">The time between two jumps, milliseconds.</param>
     public sealed record StrobeClock(ImmutableArray<string> Nodes, long DeltaMs, int PeriodMs) : Fault
@@ -35,7 +33,6 @@ public abstract partial record Fault
     }
 
     /// <summary>The clocks of the nodes run too fast or too slow.</summary>
-    /// <param name="Nodes">The nodes.</param>
     /// <param name="Ppm">The error in parts per million; negative if they are slow.</param>
     /// <param name="IsMonotonicToo">Whether the monotonic clock drifts too, as with a faulty crystal. It never jumps.</param>
     public sealed record DriftClock(ImmutableArray<string> Nodes, int Ppm, bool IsMonotonicToo = false) : Fault

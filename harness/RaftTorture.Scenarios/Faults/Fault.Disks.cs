@@ -6,7 +6,6 @@ namespace RaftTorture.Scenarios.Faults;
 public abstract partial record Fault
 {
     /// <summary>The machine loses power: the node dies, and writes that were not fsynced are lost.</summary>
-    /// <param name="Nodes">The nodes.</param>
     /// <param name="Tail">What is left of the last writes.</param>
     public sealed record CutPower(ImmutableArray<string> Nodes, PowerTail Tail = PowerTail.Lost) : Fault
     {
@@ -25,8 +24,6 @@ public abstract partial record Fault
     public sealed record RestorePower(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Power, "restore-power", Nodes);
 
     /// <summary>The disk misbehaves while the node runs.</summary>
-    /// <param name="Nodes">The nodes.</param>
-    /// <param name="Trouble">The kind of fault.</param>
     /// <param name="DelayMs">The maximum delay of a write to a slow disk, milliseconds; otherwise 0.</param>
     public sealed record BreakDisk(ImmutableArray<string> Nodes, DiskTrouble Trouble, int DelayMs = 0) : Fault
     {
@@ -51,8 +48,6 @@ public abstract partial record Fault
     public sealed record MendDisk(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Disk, "mend-disk", Nodes);
 
     /// <summary>Damages durable data while the node is down, then starts the node.</summary>
-    /// <param name="Nodes">The nodes.</param>
-    /// <param name="Damage">The kind of damage.</param>
     /// <param name="Seed">Selects the file and the position.</param>
     public sealed record Corrupt(ImmutableArray<string> Nodes, DataDamage Damage, long Seed) : Fault
     {

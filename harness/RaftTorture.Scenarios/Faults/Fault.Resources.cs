@@ -6,7 +6,6 @@ namespace RaftTorture.Scenarios.Faults;
 public abstract partial record Fault
 {
     /// <summary>Limits the processor time of the nodes.</summary>
-    /// <param name="Nodes">The nodes.</param>
     /// <param name="Percent">Percent of one processor.</param>
     /// <param name="FromStart">Whether the nodes are killed first, so that they must start under the limit.</param>
     public sealed record StarveCpu(ImmutableArray<string> Nodes, int Percent, bool FromStart = false) : Fault
@@ -25,7 +24,6 @@ public abstract partial record Fault
     public sealed record ReleaseCpu(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Cpu, "release-cpu", Nodes);
 
     /// <summary>Limits the memory of the nodes to about what they use. The kernel kills a node that needs more.</summary>
-    /// <param name="Nodes">The nodes.</param>
     /// <param name="Percent">The limit, as a percentage of what each node uses when the fault starts.</param>
     public sealed record SqueezeMemory(ImmutableArray<string> Nodes, int Percent) : Fault
     {

@@ -118,7 +118,6 @@ public sealed record PointFault(PointFaultKind Effect, SystemCallPoint? Point)
     public static bool IsForm(IReadOnlyList<string> words) => !words.Contains("when") && (words.Contains(Before) || words.Contains(After));
 
     /// <summary>Parses the text of a fault at a point.</summary>
-    /// <param name="words">The words.</param>
     /// <param name="target">The node target, if there is one.</param>
     /// <param name="isSimulated">Whether it is from the plan of a simulated run.</param>
     /// <returns>Null if the text is well formed, else what is wrong with it, as the rest of a sentence.</returns>

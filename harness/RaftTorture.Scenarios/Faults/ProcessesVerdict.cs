@@ -57,7 +57,6 @@ public static class ProcessesVerdict
 }
 
 /// <summary>A node process that exited although no fault had stopped it.</summary>
-/// <param name="Node">The node.</param>
 /// <param name="Code">Its exit code; 128 + n stands for signal n.</param>
 /// <param name="Sentence">What happened, with the end of its log.</param>
 public sealed record NodeExit(string Node, int Code, string Sentence)

@@ -4,10 +4,8 @@ using System.Text.Json.Serialization;
 namespace RaftTorture.Scenarios.Faults;
 
 /// <summary>The evidence that a fault or a heal took effect: one line of <c>faults.jsonl</c>.</summary>
-/// <param name="Kind">The kind of the fault.</param>
 /// <param name="F">The fault's name in the history.</param>
 /// <param name="Description">The fault, with its nodes.</param>
-/// <param name="IsHeal">Whether it is a heal.</param>
 /// <param name="Confirmed">Whether a probe saw the effect. An unconfirmed fault makes the run unknown.</param>
 /// <param name="Evidence">What the probe measured, with figures, or why it measured nothing.</param>
 /// <param name="StartNs">When the fault was applied, nanoseconds since the run started.</param>

@@ -134,7 +134,6 @@ public enum Phase
 /// <param name="Name">The name of the run or campaign.</param>
 /// <param name="Time">The start time, as in the name of its directory.</param>
 /// <param name="Validity">The verdict; null if the run is still running or ended before it was checked.</param>
-/// <param name="Summary">The verdict's summary.</param>
 /// <param name="Seed">Null for a campaign, which has many.</param>
 public sealed record StoreEntry(string Path, string Name, string Time, Validity? Validity, string Summary, string? Seed)
 {

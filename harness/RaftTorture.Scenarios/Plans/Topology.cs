@@ -14,7 +14,6 @@ public static class Topology
 
     /// <param name="name">One of <see cref="Names"/>.</param>
     /// <param name="node">The position of a node, from 0.</param>
-    /// <param name="count">The number of nodes.</param>
     /// <returns>The positions of its neighbours.</returns>
     public static IEnumerable<int> Neighbors(string name, int node, int count)
     {

@@ -25,7 +25,6 @@ public static class LivenessVerdict
         NoRecovery = new("the-cluster-did-not-recover", "Cluster does not recover when the faults are healed", Harm.Stall, Name),
         NoProgress = new(ProgressName, "Healthy majority stops accepting requests", Harm.Stall, ProgressName);
 
-    /// <param name="limitSeconds">The time limit.</param>
     /// <param name="isHealed">Whether every heal was confirmed. Nodes that are still faulty may stay unavailable.</param>
     /// <param name="behindNodes">Nodes that did not answer or did not catch up.</param>
     /// <param name="silentNodes">Nodes whose clients completed no operation in time.</param>

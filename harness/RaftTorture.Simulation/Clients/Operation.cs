@@ -34,7 +34,6 @@ public abstract record Operation(string Key)
 /// <summary>An operation of a plan. If the client is still busy at that time, the operation starts when the client is free.</summary>
 /// <param name="AtUs">When it starts, microseconds of virtual time.</param>
 /// <param name="Client">The client, from 0.</param>
-/// <param name="Operation">The operation.</param>
 public sealed record TimedOperation(long AtUs, int Client, Operation Operation)
 {
     /// <summary>The operation of an invocation.</summary>

@@ -38,11 +38,6 @@ internal sealed class SimulatedClient
     private long _deadlineUs;
 
     /// <param name="number">From 0; also its first process number.</param>
-    /// <param name="cluster">The cluster that it uses.</param>
-    /// <param name="setup">The settings of all clients.</param>
-    /// <param name="workload">Generates its operations.</param>
-    /// <param name="history">Records its operations.</param>
-    /// <param name="prng">Its own random numbers.</param>
     public SimulatedClient(int number, SimulatedCluster cluster, ClientSetup setup, Workload workload, HistoryRecorder history, Prng prng)
     {
         (_number, _process, _cluster, _setup, _workload, _history, _prng) = (number, number, cluster, setup, workload, history, prng);

@@ -7,7 +7,6 @@ namespace RaftTorture.Simulation.Clients;
 /// <summary>
 /// Generates valid commands of every kind, on a few keys that no register operation uses. Many of them fail halfway or test a size limit.
 /// </summary>
-/// <param name="prng">Its own random numbers.</param>
 /// <param name="maxValueChars">The length of the longest value.</param>
 internal sealed class StoreCommands(Prng prng, int maxValueChars)
 {

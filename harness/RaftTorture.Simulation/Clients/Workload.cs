@@ -9,7 +9,6 @@ namespace RaftTorture.Simulation.Clients;
 /// if it has them.
 /// </summary>
 /// <param name="prng">Generates random operations.</param>
-/// <param name="setup">The settings of all clients.</param>
 /// <param name="script">The plan's operations until the heal; null if they are random.</param>
 internal sealed class Workload(Prng prng, ClientSetup setup, Script? script)
 {
@@ -116,7 +115,6 @@ internal sealed class Script
     private readonly SortedSet<string> _values;
 
     /// <param name="operations">In any order. Each client performs its own in order of time.</param>
-    /// <param name="clients">The number of clients.</param>
     public Script(IReadOnlyList<TimedOperation> operations, int clients)
     {
         _left = [.. Enumerable.Range(0, clients).Select(QueueOf)];

@@ -5,7 +5,6 @@ using RaftTorture.Replica.Storage;
 namespace RaftTorture.Simulation.Disks;
 
 /// <summary>A file of <see cref="MemoryDisk"/>, with the part of it that would survive a power cut.</summary>
-/// <param name="expectedBytes">The expected length.</param>
 internal sealed class MemoryFile(MemoryDisk disk, long expectedBytes = 0)
 {
     private const int MaxReservedBytes = 64 * 1024;

@@ -5,7 +5,6 @@ namespace RaftTorture.Simulation.Faults;
 /// <summary>Renumbers the nodes that a fault names, to adapt it to a plan with a different set of nodes.</summary>
 internal static class FaultNodes
 {
-    /// <param name="fault">The fault.</param>
     /// <param name="to">The new number of a node; null if the node does not exist any more.</param>
     /// <returns>Null if the fault needs a node that does not exist any more.</returns>
     public static Fault? Renamed(Fault fault, Func<NodeId, NodeId?> to)

@@ -6,7 +6,6 @@ using RaftTorture.Simulation.Nodes;
 namespace RaftTorture.Simulation.Faults;
 
 /// <summary>Applies faults to a cluster and ends them.</summary>
-/// <param name="cluster">The cluster.</param>
 /// <param name="maxDisksLost">The number of disks that the cluster may lose. Faults that would exceed it are skipped.</param>
 internal sealed class FaultPlayer(SimulatedCluster cluster, int maxDisksLost = 1)
 {
@@ -175,7 +174,6 @@ internal sealed class FaultPlayer(SimulatedCluster cluster, int maxDisksLost = 1
 
     /// <param name="old">The leader.</param>
     /// <param name="afterMs">How long the fault lasts once another node leads.</param>
-    /// <param name="number">The number of this fault.</param>
     private Action Depose(SimulatedNode old, int afterMs, long number)
     {
         var mend = Cut([.. cluster.Border([old.Id])]);
@@ -188,7 +186,6 @@ internal sealed class FaultPlayer(SimulatedCluster cluster, int maxDisksLost = 1
     }
 
     /// <param name="inject">Called once, with the next node that replaces entries of its log.</param>
-    /// <param name="number">The number of this fault.</param>
     private Action AtRepair(Action<SimulatedNode> inject, long number)
     {
         cluster.Repairing += Inject;

@@ -10,7 +10,6 @@ internal sealed class PlanVariation(Prng prng)
 {
     private readonly TellingSituations _situations = new(prng);
 
-    /// <param name="plan">The plan to change.</param>
     /// <param name="other">Another plan, whose faults or settings may be taken over.</param>
     /// <returns>A valid plan with another seed.</returns>
     public RunPlan Of(RunPlan plan, RunPlan other)

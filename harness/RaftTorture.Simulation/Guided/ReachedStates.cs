@@ -24,10 +24,6 @@ public sealed class ReachedStates
     internal void Stopped(NodeId node) => _running[node] = null;
 
     /// <param name="node">Its state after the step.</param>
-    /// <param name="roleBefore">Its role before the step.</param>
-    /// <param name="termBefore">Its term before the step.</param>
-    /// <param name="input">The input of the step.</param>
-    /// <param name="effects">The effects of the step.</param>
     internal void Stepped(NodeView node, Role roleBefore, Term termBefore, Input input, ImmutableArray<Effect> effects)
     {
         _running[node.Id] = node;

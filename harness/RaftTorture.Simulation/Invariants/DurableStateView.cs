@@ -64,7 +64,6 @@ public class DurableStateView(NodeId owner)
     /// <summary>
     /// Removes the entries that a snapshot replaces. If the log does not contain the snapshot's last entry, it is removed completely (section 7).
     /// </summary>
-    /// <param name="snapshot">The snapshot.</param>
     /// <param name="keepsLog">Whether the node keeps later entries. If not, the log is removed completely in any case.</param>
     public void StartLogBehind(SnapshotMeta snapshot, bool keepsLog = true)
     {

@@ -18,10 +18,8 @@ public abstract class IdleInvariant : Invariant
 }
 
 /// <summary>The requests, queues and files of a running node in an idle cluster.</summary>
-/// <param name="Id">The node.</param>
 /// <param name="Unanswered">The requests that it has received and not answered, oldest first.</param>
 /// <param name="Backlog">Its counters and queues of unfinished work.</param>
-/// <param name="Files">The files on its disk.</param>
 public sealed record IdleNode(
     NodeId Id,
     IReadOnlyList<ClientRequest> Unanswered,
@@ -53,7 +51,6 @@ public sealed class BacklogDrains : IdleInvariant
 /// </remarks>
 /// <param name="snapshotThreshold">The number of entries between two snapshots; 0 if the log has no bound.</param>
 /// <param name="entriesKept">The number of entries that stay in the log although a snapshot covers them.</param>
-/// <param name="segmentBytes">The size of a log segment.</param>
 public sealed class DiskIsBounded(int snapshotThreshold, int entriesKept, long segmentBytes) : IdleInvariant
 {
     /// <summary>

@@ -93,7 +93,6 @@ public abstract class Invariant
 
     /// <summary>A leader serves a lease read.</summary>
     /// <param name="node">The leader.</param>
-    /// <param name="term">Its term.</param>
     /// <param name="untilMs">The end of the lease in true time.</param>
     public virtual void OnLease(NodeId node, Term term, long untilMs)
     {
@@ -103,7 +102,6 @@ public abstract class Invariant
     {
     }
 
-    /// <param name="readId">The read.</param>
     /// <param name="readIndex">The read index that the node used.</param>
     /// <param name="applied">The last index that its state machine has applied.</param>
     public virtual void OnReadAnswered(long readId, LogIndex readIndex, LogIndex applied)
@@ -111,7 +109,6 @@ public abstract class Invariant
     }
 
     /// <summary>A client is told that its command has succeeded.</summary>
-    /// <param name="node">The node that replies.</param>
     /// <param name="command">The position of the command in the log.</param>
     /// <param name="applied">The last index that its state machine has applied.</param>
     public virtual void OnWriteAnswered(NodeId node, LogPosition command, LogIndex applied)
@@ -119,8 +116,6 @@ public abstract class Invariant
     }
 
     /// <summary>A client is told the value of a key.</summary>
-    /// <param name="node">The node that replies.</param>
-    /// <param name="key">The key.</param>
     /// <param name="value">Its value; null if it is absent.</param>
     /// <param name="applied">The last index that the node's state machine has applied.</param>
     public virtual void OnValueAnswered(NodeId node, string key, string? value, LogIndex applied)
@@ -128,9 +123,7 @@ public abstract class Invariant
     }
 
     /// <summary>A client is told the result of its command.</summary>
-    /// <param name="node">The node that replies.</param>
     /// <param name="command">The index of the command.</param>
-    /// <param name="result">Its result.</param>
     public virtual void OnResultAnswered(NodeId node, LogIndex command, KvResult result)
     {
     }
@@ -154,8 +147,6 @@ public abstract class Invariant
 }
 
 /// <summary>A run has violated an invariant.</summary>
-/// <param name="invariant">Its name.</param>
-/// <param name="what">The violation.</param>
 /// <param name="story">The plan and the steps before the violation.</param>
 public sealed class InvariantBrokenException(string invariant, string what, string story) : Exception($"{invariant}: {what}\n{story}")
 {

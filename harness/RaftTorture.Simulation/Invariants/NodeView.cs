@@ -52,5 +52,4 @@ public sealed record NodeView(NodeId Id, int Incarnation, Role Role, Term Term, 
 
 /// <summary>The contents of a snapshot, as the simulator sees them.</summary>
 /// <param name="Meta">The entries that it replaces.</param>
-/// <param name="StateHash">The hash of its state.</param>
 public sealed record SnapshotView(SnapshotMeta Meta, ulong StateHash);

@@ -114,8 +114,6 @@ public static class LessonCatalog
 }
 
 /// <summary>A scripted demonstration of one aspect of Raft, run by production replicas.</summary>
-/// <param name="Title">Its title.</param>
-/// <param name="Servers">The number of servers.</param>
 /// <param name="Tell">The script. Each caption waits until what it describes has happened.</param>
 public sealed record Lesson(string Title, int Servers, Action<LessonCluster> Tell)
 {

@@ -13,7 +13,6 @@ public sealed class Explorer
     private readonly CounterexampleFormatter _formatter;
     private int _next;
 
-    /// <param name="bounds">The bounds of the model.</param>
     /// <param name="hooks">Hooks that change the nodes, such as a mutant.</param>
     public Explorer(ModelBounds bounds, ReplicaHooks hooks)
     {
@@ -81,7 +80,5 @@ public sealed class Explorer
 }
 
 /// <summary>The shortest sequence of steps that violates an invariant.</summary>
-/// <param name="Invariant">The name of the invariant.</param>
-/// <param name="What">The violation.</param>
 /// <param name="Moves">One sentence per step, from the initial state.</param>
 public sealed record Counterexample(string Invariant, string What, IReadOnlyList<string> Moves);

@@ -32,7 +32,6 @@ internal sealed class InvariantStates
 
     /// <summary>The state after a step.</summary>
     /// <param name="past">The state before it.</param>
-    /// <param name="observedStep">The observed step.</param>
     /// <param name="broken">The violation, or null.</param>
     public int After(int past, int observedStep, out InvariantBrokenException? broken)
     {

@@ -20,7 +20,6 @@ internal sealed class NodeBody
     private readonly List<LogIndex> _answered = [];
     private long _nowMs;
 
-    /// <param name="config">Its configuration.</param>
     /// <param name="hooks">Hooks that change the node, such as a mutant.</param>
     /// <param name="diskState">The content of its disk.</param>
     public NodeBody(RaftConfig config, ReplicaHooks hooks, Recovered diskState)

@@ -89,7 +89,6 @@ internal sealed class PossibleSteps(ModelBounds bounds, NodeStateCache nodes, Mo
 /// suffice to show most bugs. If every message could be delayed, the search would explore little except delays.
 /// </remarks>
 /// <param name="Node">The node, from 0.</param>
-/// <param name="Input">The number of the input.</param>
 /// <param name="Group">The nodes that can communicate during the step, one bit each. Messages to others are lost.</param>
 internal readonly record struct Move(int Node, int Input, int Group)
 {

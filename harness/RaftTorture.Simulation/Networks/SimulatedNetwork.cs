@@ -30,7 +30,6 @@ internal sealed class SimulatedNetwork
 
     /// <param name="timeline">Virtual time.</param>
     /// <param name="prng">Decides delays and losses.</param>
-    /// <param name="nodes">The number of nodes.</param>
     /// <param name="deliver">Receives each message that arrives.</param>
     public SimulatedNetwork(Timeline timeline, Prng prng, int nodes, Action<InFlightMessage> deliver)
     {

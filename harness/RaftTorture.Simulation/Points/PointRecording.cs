@@ -9,7 +9,6 @@ namespace RaftTorture.Simulation.Points;
 
 /// <summary>A crash point that a node passed in a recorded run.</summary>
 /// <param name="Step">What the cluster was doing.</param>
-/// <param name="Node">The node.</param>
 /// <param name="Point">The disk operation or message.</param>
 /// <param name="Number">How many times the node had passed this point since the step began, from 1.</param>
 /// <param name="AtMs">When, milliseconds of virtual time.</param>
@@ -34,9 +33,7 @@ public sealed class PointRecording
     /// <summary>The points, in order of time.</summary>
     public ImmutableArray<PassedPoint> Points { get; }
 
-    /// <param name="scene">The scene to run.</param>
     /// <param name="seed">Decides every delay, timeout and command.</param>
-    /// <param name="hooks">The hooks of the nodes.</param>
     public static PointRecording Of(PointScene scene, ulong seed, ReplicaHooks hooks)
     {
         var plan = scene.PlanOf(seed);

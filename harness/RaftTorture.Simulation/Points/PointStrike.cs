@@ -9,9 +9,6 @@ using RaftTorture.Simulation.Runs;
 namespace RaftTorture.Simulation.Points;
 
 /// <summary>A fault at a crash point of a recorded run.</summary>
-/// <param name="Point">The point.</param>
-/// <param name="Fault">The fault.</param>
-/// <param name="Recording">The recorded run.</param>
 public sealed record PointStrike(PassedPoint Point, Fault.StrikePoint Fault, PointRecording Recording)
 {
     /// <summary>The name that selects the recorded run itself, without a fault.</summary>
@@ -64,7 +61,6 @@ public sealed record PointStrike(PassedPoint Point, Fault.StrikePoint Fault, Poi
 
     /// <summary>Finds the plan of a fault by its name.</summary>
     /// <param name="seed">The seed of the recorded run.</param>
-    /// <param name="hooks">The hooks of the nodes.</param>
     /// <param name="text">The <see cref="Text"/> of the fault, or <see cref="None"/> for the recorded run.</param>
     /// <returns>Null if no node passes such a point.</returns>
     public static RunPlan? Find(ulong seed, ReplicaHooks hooks, string text)

@@ -7,7 +7,6 @@ using RaftTorture.Replica.Storage;
 namespace RaftTorture.Simulation.Runs;
 
 /// <summary>The limits and rare branches of the node that one run has reached. </summary>
-/// <param name="plan">The plan of the run.</param>
 public sealed class Coverage(RunPlan plan)
 {
     private readonly HashSet<string> _reached = [];

@@ -6,10 +6,8 @@ using RaftTorture.Simulation.Clients;
 namespace RaftTorture.Simulation.Runs;
 
 /// <summary>The result of a simulated run.</summary>
-/// <param name="Plan">The plan.</param>
 /// <param name="Finding">The first problem; null if there is none.</param>
 /// <param name="Hash">A hash of everything that happened. The same plan has the same hash in every process and build.</param>
-/// <param name="Events">The number of simulated events.</param>
 /// <param name="VirtualMs">The duration in virtual time.</param>
 /// <param name="Acknowledged">The number of successful client operations.</param>
 public sealed record RunResult(RunPlan Plan, Finding? Finding, ulong Hash, long Events, long VirtualMs, int Acknowledged)
@@ -54,6 +52,4 @@ public sealed record RunResult(RunPlan Plan, Finding? Finding, ulong Hash, long 
 
 /// <summary>A node became leader.</summary>
 /// <param name="AtMs">Virtual time, milliseconds.</param>
-/// <param name="Node">The leader.</param>
-/// <param name="Term">Its term.</param>
 public sealed record ElectionWon(long AtMs, NodeId Node, Term Term);

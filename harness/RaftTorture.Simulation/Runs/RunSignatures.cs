@@ -13,7 +13,6 @@ namespace RaftTorture.Simulation.Runs;
 public static class RunSignatures
 {
     /// <param name="failing">A run with a finding.</param>
-    /// <param name="hooks">The hooks of its nodes.</param>
     /// <returns>Each signature once, in the order in which they were found, starting with the run's own.</returns>
     public static IReadOnlyList<Signature> Of(RunResult failing, ReplicaHooks hooks)
     {

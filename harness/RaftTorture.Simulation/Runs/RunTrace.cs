@@ -25,8 +25,6 @@ public sealed class RunTrace
     public IEnumerable<byte[]> Lines => _lines.Where(line => line.Node is null || line.AtNs <= line.Node.EndNs).OrderBy(line => line.AtNs).Select(line => line.Line);
 
     /// <summary>Traces a node as the tracer of a real node would, and passes each event to another observer.</summary>
-    /// <param name="node">The node that starts.</param>
-    /// <param name="incarnation">The incarnation of its disk.</param>
     /// <param name="nowNs">The node's own time.</param>
     /// <param name="other">Called second, so that a step that it rejects is already in the trace.</param>
     internal IReplicaObserver Beside(IReplicaObserver other, NodeId node, Incarnation incarnation, Func<long> nowNs)
@@ -48,7 +46,6 @@ public sealed class RunTrace
 
     /// <summary>Adds an event that no node can know.</summary>
     /// <param name="atNs">Its time, nanoseconds.</param>
-    /// <param name="name">Its name.</param>
     /// <param name="more">Writes its other fields.</param>
     internal void Add(long atNs, string name, Action<Utf8JsonWriter> more)
     {

@@ -55,7 +55,6 @@ public sealed partial class SimulatedRun
     internal int MaxCheckWork { get; init; } = 100_000;
 
     /// <summary>Runs a plan to its end or to the first problem. The same arguments always give the same result.</summary>
-    /// <param name="plan">The plan.</param>
     /// <param name="hooks">Hooks that change the nodes, such as a mutant; null for correct nodes.</param>
     /// <param name="trace">Records all events, without any influence on them.</param>
     public static RunResult Of(RunPlan plan, ReplicaHooks? hooks = null, RunTrace? trace = null)

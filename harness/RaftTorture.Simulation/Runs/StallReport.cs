@@ -6,7 +6,6 @@ namespace RaftTorture.Simulation.Runs;
 /// <summary>Describes a cluster that makes no progress: which nodes are waiting, and for what.</summary>
 internal static class StallReport
 {
-    /// <param name="cluster">The cluster.</param>
     /// <param name="awaited">Returns the members that must catch up. It is called only if there is a leader.</param>
     public static string Describe(SimulatedCluster cluster, Func<IEnumerable<SimulatedNode>> awaited)
     {

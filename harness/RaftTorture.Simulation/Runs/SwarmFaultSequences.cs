@@ -7,10 +7,8 @@ namespace RaftTorture.Simulation.Runs;
 /// <summary>
 /// Sequences of faults in which each takes effect before the next one starts. Independent random faults would hardly ever produce them.
 /// </summary>
-/// <param name="prng">The random numbers of the plan.</param>
 /// <param name="nodes">The number of founding members.</param>
 /// <param name="spares">The number of servers that can be added.</param>
-/// <param name="hasLeases">Whether reads use leases.</param>
 /// <param name="forMs">The length of the fault phase, milliseconds.</param>
 internal sealed class SwarmFaultSequences(Prng prng, int nodes, int spares, bool hasLeases, int forMs)
 {

@@ -91,7 +91,6 @@ internal static class NodeIdJson
 {
     public static string Number(NodeId node) => node.Value.ToString();
 
-    /// <param name="json">The writer.</param>
     /// <param name="name">The name of the field; null in an array.</param>
     /// <param name="nodes">In the order of the output.</param>
     public static void WriteNodes(this Utf8JsonWriter json, string? name, IEnumerable<NodeId> nodes)

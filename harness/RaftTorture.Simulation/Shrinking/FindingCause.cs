@@ -35,7 +35,6 @@ public sealed record FindingCause(RunEvent Event, bool IsPostponed)
 
     /// <summary>Finds the cause by repeating the run without one event at a time, the last one first.</summary>
     /// <param name="failing">A run with a finding. The smaller the run, the more useful the result.</param>
-    /// <param name="hooks">The hooks of its nodes.</param>
     /// <param name="firstOf">Tests the candidate events. It returns null when the time is up.</param>
     /// <returns>Null if no single event is decisive. If the time is up, the last decisive fault, or null.</returns>
     public static FindingCause? Of(RunResult failing, ReplicaHooks hooks, FirstOf firstOf)
@@ -73,7 +72,6 @@ public sealed record FindingCause(RunEvent Event, bool IsPostponed)
     /// at all.
     /// </summary>
     /// <param name="failing">A run with a finding.</param>
-    /// <param name="hooks">The hooks of its nodes.</param>
     /// <param name="firstOf">Executes the runs. If the time is up, fewer are counted.</param>
     public static string Faultless(RunResult failing, ReplicaHooks hooks, FirstOf firstOf)
     {

@@ -30,7 +30,6 @@ public sealed class Shrinker
     }
 
     /// <param name="failing">A run with a finding.</param>
-    /// <param name="hooks">The hooks of its nodes.</param>
     /// <param name="firstOf">Tries candidates. When the time is up it returns null, and the smallest run so far is the result.</param>
     /// <param name="onSmaller">Called with each smaller run.</param>
     /// <returns>The smallest run that was found, with a finding of the same signature.</returns>

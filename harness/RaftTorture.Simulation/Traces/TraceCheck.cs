@@ -107,8 +107,6 @@ public sealed class TraceCheck
 }
 
 /// <summary>The result for one guarantee.</summary>
-/// <param name="Number">The number of the guarantee.</param>
-/// <param name="Name">Its name.</param>
 /// <param name="Validity">Unknown if it was not checked, for whatever reason.</param>
 /// <param name="Lines">The number of lines that were checked.</param>
 /// <param name="Why">Where and how it was violated, why it was not checked, or what the check does not cover; may be empty.</param>
@@ -116,7 +114,6 @@ public sealed class TraceCheck
 public sealed record GuaranteeResult(int Number, string Name, Validity Validity, long Lines, string Why, bool IsMissed);
 
 /// <summary>How traces can show one of Raft's guarantees.</summary>
-/// <param name="Number">The number of the guarantee.</param>
 /// <param name="Events">The names of the events that are checked; none if no trace can show it.</param>
 /// <param name="Remark">What the check does not cover, or null.</param>
 /// <param name="IsSelfReported">

@@ -7,8 +7,6 @@ namespace RaftTorture.Systems.Etcd;
 /// <summary>Administrative requests to an etcd node, through its JSON gateway.</summary>
 /// <param name="questions">For preliminary queries.</param>
 /// <param name="requests">For the requests themselves. They have a longer timeout, because they must be committed.</param>
-/// <param name="endpoint">The node.</param>
-/// <param name="all">All nodes.</param>
 internal sealed class EtcdAdminApi(NodeQuestions questions, NodeQuestions requests, NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all) : IAdminApi
 {
     /// <remarks>etcd requires a target. If none is given, this chooses the voter with the highest applied index.</remarks>

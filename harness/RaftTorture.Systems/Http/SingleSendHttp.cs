@@ -28,7 +28,6 @@ internal sealed class SingleSendHttp : IDisposable
     public SingleSendHttp() => _http = Fresh();
 
     /// <summary>Sends a request, reads the whole answer, and disposes the request.</summary>
-    /// <param name="request">The request.</param>
     /// <param name="deadline">Ends the wait for an answer. The result is then an outcome, not an exception.</param>
     public async Task<HttpOutcome> SendAsync(HttpRequestMessage request, CancellationToken deadline)
     {

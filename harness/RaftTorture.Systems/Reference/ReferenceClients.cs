@@ -21,7 +21,6 @@ internal static class ReferenceClients
 }
 
 /// <summary>Translates operations of a history to commands of the reference system, and results back.</summary>
-/// <param name="client">The connection.</param>
 /// <param name="shape">What the workload stores in a key.</param>
 /// <param name="retriesWrites">
 /// If false, each write is sent to the leader only once, because a retry within a session would hide a node that wrongly reports a failure.

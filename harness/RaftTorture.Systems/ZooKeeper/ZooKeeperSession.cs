@@ -35,7 +35,6 @@ internal sealed class ZooKeeperSession : IDisposable
     /// <summary>Opens a session. This requires a quorum.</summary>
     /// <param name="authority">The server.</param>
     /// <param name="timeout">The session ends after this time without contact.</param>
-    /// <param name="deadline">Cancels the attempt.</param>
     public static async Task<ZooKeeperSession> OpenAsync(string authority, TimeSpan timeout, CancellationToken deadline)
     {
         var session = new ZooKeeperSession(await NodeConnector.OpenAsync(authority, deadline));

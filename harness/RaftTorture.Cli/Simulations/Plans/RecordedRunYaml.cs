@@ -42,7 +42,6 @@ internal static class RecordedRunYaml
         return $"# A simulated run. `raft-torture replay FILE` repeats it.\n{YamlFile.TextOf(root)}";
     }
 
-    /// <param name="yaml">The text of the file.</param>
     /// <param name="file">The file name for error messages.</param>
     /// <exception cref="PlanException">The text is not the plan of a simulated run: file, line and reason.</exception>
     public static RecordedRun Parse(string yaml, string file)
@@ -99,7 +98,6 @@ internal static class RecordedRunYaml
 }
 
 /// <summary>A simulated run that can be repeated.</summary>
-/// <param name="Plan">The plan.</param>
 /// <param name="Mutant">The mutant whose nodes run; null for correct nodes.</param>
 /// <param name="Hash">The hash of the recorded run; null if it is not known.</param>
 internal sealed record RecordedRun(RunPlan Plan, Mutant? Mutant, ulong? Hash)

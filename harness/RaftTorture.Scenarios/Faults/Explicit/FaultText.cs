@@ -63,7 +63,6 @@ public static class FaultText
     };
 
     /// <summary>The same fault, written with <c>all</c> or <c>others</c> where that is shorter.</summary>
-    /// <param name="nodes">All nodes of the cluster.</param>
     public static Fault Abbreviate(Fault fault, ImmutableArray<string> nodes)
     {
         if (Target(fault) is not ImmutableArray<Link> links)

@@ -178,7 +178,6 @@ public sealed class RecordedFaults
 
 /// <summary>A fault of a recorded run.</summary>
 /// <param name="Fault">With the names of the nodes that it hit.</param>
-/// <param name="Receipt">Its receipt.</param>
 /// <param name="Heal">The first attempt to heal it; null if there was none.</param>
 public sealed record RecordedFault(Fault Fault, Receipt Receipt, Receipt? Heal)
 {

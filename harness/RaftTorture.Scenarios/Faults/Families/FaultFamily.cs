@@ -13,7 +13,6 @@ public delegate DrawFault DrawAmong(Plan plan, ImmutableArray<string> targets);
 /// <param name="Name">The name in <c>--nemesis</c>.</param>
 /// <param name="Kind">The kind of all its faults.</param>
 /// <param name="Targets">What a plan can restrict it to: node targets, or the shapes of partitions; empty if there is no choice.</param>
-/// <param name="Among">Creates its fault generator.</param>
 public sealed record FaultFamily(string Name, FaultKind Kind, ImmutableArray<string> Targets, DrawAmong Among)
 {
     /// <summary>Generates its faults, restricted to the targets that the plan allows.</summary>
@@ -27,7 +26,6 @@ public sealed record FaultFamily(string Name, FaultKind Kind, ImmutableArray<str
 
 /// <summary>A plan option that restricts a family to some of its faults.</summary>
 /// <param name="What">The name of one choice, in the singular.</param>
-/// <param name="Family">The fault family.</param>
 /// <param name="Asked">The choices that a plan names; empty for all.</param>
 /// <param name="In">The choices that exist in a world.</param>
 public sealed record FaultFilter(string What, string Family, Func<Plan, ImmutableArray<string>> Asked, Func<string, ImmutableArray<string>> In)

@@ -2,8 +2,6 @@ using System.Collections.Immutable;
 
 namespace RaftTorture.Scenarios.Faults.Points;
 
-/// <param name="Point">A point.</param>
-/// <param name="Count">How often a node passed it.</param>
 public sealed record PointCount(SystemCallPoint Point, int Count);
 
 /// <summary>The points that nodes passed in one step, in the order in which they were first passed, with the highest count of any node.</summary>

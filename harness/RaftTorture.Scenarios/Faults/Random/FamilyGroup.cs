@@ -56,7 +56,6 @@ public sealed record FamilyGroup(ImmutableArray<FamilyGroupMember> NotYetApplied
 
 /// <summary>A fault family or a fault sequence in a group.</summary>
 /// <param name="Kind">The kind of its faults; null for a sequence, which has several.</param>
-/// <param name="Faults">Generates its faults.</param>
 public sealed record FamilyGroupMember(FaultKind? Kind, IGenerator<Fault> Faults)
 {
     /// <summary>

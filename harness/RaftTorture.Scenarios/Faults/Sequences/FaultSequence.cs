@@ -8,7 +8,6 @@ namespace RaftTorture.Scenarios.Faults.Sequences;
 /// achieve.
 /// </summary>
 /// <param name="Name">The name in <c>--nemesis</c>.</param>
-/// <param name="Kinds">The kinds of its faults.</param>
 /// <param name="Stages">The stages in order. The last one must inject or heal a fault, so that completing the sequence is recorded.</param>
 public sealed record FaultSequence(string Name, ImmutableArray<FaultKind> Kinds, ImmutableArray<Stage> Stages)
 {
@@ -23,11 +22,9 @@ public sealed record FaultSequence(string Name, ImmutableArray<FaultKind> Kinds,
 
 /// <summary>Generates the fault of a stage, or null if it is impossible now.</summary>
 /// <param name="context">The state of the sequence and of the cluster.</param>
-/// <param name="random">The random stream.</param>
 public delegate Fault? DrawStage(FaultSequenceContext context, ref SeededRandom random);
 
 /// <summary>Everything that a stage of a fault sequence may depend on.</summary>
-/// <param name="Nodes">All nodes.</param>
 /// <param name="Cluster">What is known about them.</param>
 /// <param name="Done">The faults of the earlier stages, in order.</param>
 public sealed record FaultSequenceContext(ImmutableArray<string> Nodes, ClusterView Cluster, ImmutableArray<Fault> Done);

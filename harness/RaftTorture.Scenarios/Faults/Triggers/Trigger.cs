@@ -10,9 +10,7 @@ namespace RaftTorture.Scenarios.Faults.Triggers;
 /// A fault that is injected when a condition is observed, instead of at a random time: <c>kill primary when leader-elected after 5ms</c>.
 /// </summary>
 /// <param name="Text">The text in the plan.</param>
-/// <param name="Family">The family of the fault.</param>
 /// <param name="Target">One of the family's targets, or <see cref="ThatNode"/>; null for those that the plan allows.</param>
-/// <param name="Condition">The condition to observe.</param>
 /// <param name="AfterMs">The delay between the observation and the fault, milliseconds.</param>
 public sealed record Trigger(string Text, FaultFamily Family, string? Target, Condition Condition, int AfterMs)
 {

@@ -5,10 +5,7 @@ namespace RaftTorture.Scenarios.Faults.Triggers;
 /// <summary>
 /// Repeats a trigger indefinitely: it waits for the condition, injects the fault, heals it after a while, and waits again.
 /// </summary>
-/// <param name="Trigger">The trigger.</param>
-/// <param name="Draw">Generates its faults.</param>
 /// <param name="Plan">The nodes, and the nemesis interval.</param>
-/// <param name="SeededRandom">The random stream.</param>
 public sealed record TriggeredFaults(Trigger Trigger, DrawFault Draw, Plans.Plan Plan, SeededRandom SeededRandom) : IGenerator<Fault>
 {
     /// <summary>The polling interval: shorter than a round trip between nodes with a disk write.</summary>
