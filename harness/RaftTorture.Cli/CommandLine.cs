@@ -124,7 +124,7 @@ public static partial class CommandLine
         return (named is null ? all : [named]).Select(command => command.Create());
     }
 
-    /// <summary>A hidden command that runs in the helper container or in other namespaces, and executes the harness's requests there.</summary>
+    /// <summary>A hidden command that executes the harness's requests in the helper container or in other namespaces.</summary>
     private static Command CreateAgent()
     {
         var command = new Command("agent", "Serve a harness on standard input and output, and undo everything at the end.") { Hidden = true };

@@ -55,7 +55,8 @@ internal static class NodeConnector
 internal static class NoAnswerErrors
 {
     /// <summary>Asks a node with a time limit. Returns the default value if there is no valid answer in time.</summary>
-    public static async Task<T?> AskWithinAsync<T>(TimeSpan limit, Func<CancellationToken, Task<T>> askAsync, CancellationToken cancellation)
+    public static async Task<T?> AskWithinAsync<T>(
+        TimeSpan limit, Func<CancellationToken, Task<T>> askAsync, CancellationToken cancellation)
     {
         using var soon = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         soon.CancelAfter(limit);

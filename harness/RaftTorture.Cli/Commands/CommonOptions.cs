@@ -57,7 +57,7 @@ internal static class CommonOptions
     public static Option<int> AtLeastOne(string name, string meaning, int usual, string whyNot) =>
         WithDefault(name, "N", meaning, usual).Within(1, int.MaxValue, whyNot);
 
-    /// <summary>Rejects whole numbers outside a range. It reads the raw value, because validators run before non-numbers are rejected.</summary>
+    /// <summary>Rejects whole numbers outside a range. It reads the raw value: non-numbers are only rejected later.</summary>
     /// <param name="whyNot">What is wrong with such a number, as in "--test-count 0 runs nothing".</param>
     public static Option<T> Within<T>(this Option<T> option, int min, int max, string whyNot)
     {

@@ -61,7 +61,8 @@ internal sealed class MutantMeasurements(Mutant[] mutants, ulong seed, int count
         {
             using var interrupt = new Interrupt("Stopping, and printing the results so far. Press Ctrl-C again to quit at once.");
             Mutant[] mutants = [.. MutantOptions.Among(parsed.GetValue(chosen))];
-            return measure(new(mutants, parsed.GetValue(seed), parsed.GetValue(count), parsed.InvocationConfiguration, interrupt.Token), parsed);
+            var terminal = parsed.InvocationConfiguration;
+            return measure(new(mutants, parsed.GetValue(seed), parsed.GetValue(count), terminal, interrupt.Token), parsed);
         });
         return command;
     }

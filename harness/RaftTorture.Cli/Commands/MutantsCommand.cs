@@ -31,7 +31,8 @@ public static class MutantsCommand
         {
             var limits = new KillLimits(parsed.GetValue(runs), parsed.GetValue(enough), TimeSpan.FromSeconds(parsed.GetValue(seconds)));
             var matrix = new KillMatrixRunner(MutantOptions.Among(parsed.GetValue(chosen)), parsed.GetValue(seed), limits, isGuided: !parsed.GetValue(randomOnly));
-            using var interrupt = new Interrupt("Finishing this round, then printing the results so far. Press Ctrl-C again to quit at once.");
+            using var interrupt = new Interrupt(
+                "Finishing this round, then printing the results so far. Press Ctrl-C again to quit at once.");
             var rows = matrix.Play(new Throttle(parsed.InvocationConfiguration.Error, TimeSpan.FromSeconds(2)), interrupt.Token);
             return Report(rows, limits, interrupt.Token.IsCancellationRequested, parsed.InvocationConfiguration.Output);
         });

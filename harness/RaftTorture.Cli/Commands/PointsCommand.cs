@@ -19,7 +19,8 @@ public sealed class PointsCommand
         "The total time limit in minutes. The most promising crash points are tested first.", 60);
 
     private readonly Option<int> _minCoverage = CommonOptions.WithDefault(
-        "--min-coverage", "PERCENT", "The percentage of the crash tests that must have run within the budget, or the verdict is unknown.", 100);
+        "--min-coverage", "PERCENT",
+        "The percentage of the crash tests that must have run within the budget, or the verdict is unknown.", 100);
 
     private readonly Option<long> _seed = CommonOptions.WithDefault("--seed", "N", "The seed for the client workload.", 1L);
     private readonly Option<string?> _nodeBinary = CommonOptions.NodeBinary();

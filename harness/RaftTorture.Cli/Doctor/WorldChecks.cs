@@ -76,7 +76,7 @@ public static class WorldChecks
             KindsOf(WorldCatalog.Local).ToImmutableSortedDictionary(kind => kind, kind => abilities.Of(kind)!));
     }
 
-    /// <summary>The <c>netns</c> world: starts an agent in namespaces like those of a run, and tries the faults there. Everything ends with the agent.</summary>
+    /// <summary>Tries the faults with an agent in namespaces like those of a run. Everything ends with the agent.</summary>
     private static async Task<WorldHealth> CheckNetnsAsync(NodeAbilities node, CancellationToken cancellation)
     {
         var (ability, arguments) = new NetnsAbility().Probe();
@@ -100,11 +100,12 @@ public static class WorldChecks
         }
         catch (Exception failure) when (failure is KernelException or ClusterException or Win32Exception)
         {
-            return WorldHealth.Absent(WorldCatalog.Netns, $"namespaces work, but the faults in them cannot be tried: {failure.Message}", "use --world local");
+            return WorldHealth.Absent(
+                WorldCatalog.Netns, $"namespaces work, but the faults in them cannot be tried: {failure.Message}", "use --world local");
         }
     }
 
-    /// <summary>The <c>docker</c> world: starts a helper container like that of a run, and tries the faults there. The image remains for the next run.</summary>
+    /// <summary>Tries the faults in a helper container like that of a run. The image remains for the next run.</summary>
     private static async Task<WorldHealth> CheckDockerAsync(NodeAbilities node, CancellationToken cancellation)
     {
         try
@@ -114,7 +115,8 @@ public static class WorldChecks
         }
         catch (Exception failure) when (failure.IsOfEngine())
         {
-            return WorldHealth.Absent(WorldCatalog.Docker, failure.InOneLine(), "install an engine with apt-get install docker.io, or let this user use it with sudo usermod -aG docker $USER and log in again");
+            return WorldHealth.Absent(WorldCatalog.Docker, failure.InOneLine(), "install an engine with apt-get install docker.io, "
+                + "or let this user use it with sudo usermod -aG docker $USER and log in again");
         }
     }
 
@@ -151,7 +153,8 @@ public static class WorldChecks
         ?? new Ability(true, kind is FaultKind.Kill or FaultKind.Pause ? "signals" : "the harness is the network");
 
     /// <summary>Tries every fault family on a machine, as a run does before it starts.</summary>
-    private static async Task<ImmutableSortedDictionary<FaultKind, Ability>> TryFaultsAsync(string world, IKernel kernel, NodeAbilities node, CancellationToken cancellation)
+    private static async Task<ImmutableSortedDictionary<FaultKind, Ability>> TryFaultsAsync(
+        string world, IKernel kernel, NodeAbilities node, CancellationToken cancellation)
     {
         using var system = new ReferenceSystem(new ReferenceSystemOptions { ClusterId = "", Abilities = node });
         var kinds = KindsOf(world);

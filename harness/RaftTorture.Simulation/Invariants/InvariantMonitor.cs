@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace RaftTorture.Simulation.Invariants;
 
 /// <summary>The enabled invariants of a cluster.</summary>
-/// <remarks>Most invariants handle few kinds of events. So for each frequent event there is a list of those that override its method.</remarks>
+/// <remarks>Most invariants handle few kinds of events. So each frequent event has a list of those that override its method.</remarks>
 internal sealed class InvariantMonitor(Invariant[] all)
 {
     /// <summary>A cache, because reflection is slow and the answer is the same in every run.</summary>

@@ -44,7 +44,9 @@ public sealed record FindingCause(RunEvent Event, bool IsPostponed)
 
         // The cause of a liveness failure either happened before the faults ended, or keeps recurring.
         bool CanDecide(RunEvent each) => finding.Layer != Layer.Liveness || each.AtUs <= failing.Plan.FaultsForMs * 1_000L;
-        return Latest(isPostponed: false) ?? (failing.FailsBeforeHeal ? Latest(isPostponed: true) : Last(Repeated(events), isPostponed: false)) ?? DecidingSetting();
+        return Latest(isPostponed: false)
+            ?? (failing.FailsBeforeHeal ? Latest(isPostponed: true) : Last(Repeated(events), isPostponed: false))
+            ?? DecidingSetting();
 
         // There are few faults, so the last decisive one is found quickly. Then only the events after it need to be tested.
         FindingCause? Latest(bool isPostponed)

@@ -132,7 +132,8 @@ public sealed class Shrinker
     /// Whether a run has the finding that is being shrunk. A finding from the fault phase must stay in that phase, because later operations
     /// are not part of the plan.
     /// </summary>
-    private bool HasSameFinding(RunResult run) => run.Finding?.Signature == _signature && (run.FailsBeforeHeal || !_smallest.FailsBeforeHeal);
+    private bool HasSameFinding(RunResult run) =>
+        run.Finding?.Signature == _signature && (run.FailsBeforeHeal || !_smallest.FailsBeforeHeal);
 
     /// <summary>Removes everything after the finding. The slack allows for other seeds, with which the finding may come a little later.</summary>
     private static RunResult UpToItsFinding(RunResult run) => run with { Plan = Until(run, slackMs: 1_000) };

@@ -9,17 +9,6 @@ using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Systems.Reference;
 
-/// <summary>Selects the client for a workload.</summary>
-internal static class ReferenceClients
-{
-    public static IClient Of(KvClient client, ValueShape shape, bool retriesWrites) => shape switch
-    {
-        ValueShape.Lock => new LockClient(client),
-        ValueShape.Bank => new BankClient(client),
-        _ => new ReferenceClient(client, shape, retriesWrites),
-    };
-}
-
 /// <summary>Translates operations of a history to commands of the reference system, and results back.</summary>
 /// <param name="shape">What the workload stores in a key.</param>
 /// <param name="retriesWrites">

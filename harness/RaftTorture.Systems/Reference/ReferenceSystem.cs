@@ -106,7 +106,12 @@ internal sealed class ReferenceSystem(ReferenceSystemOptions options) : IOperate
         var addresses = all.ToDictionary(endpoint => endpoint.Node, ClientAddress);
         var number = Interlocked.Increment(ref _clients);
         var client = new KvClient(_http, addresses, node, (ulong)(options.Seed + number));
-        return ReferenceClients.Of(client, options.ValueShape, retriesWrites: process.Number % 2 == 0);
+        return options.ValueShape switch
+        {
+            ValueShape.Lock => new LockClient(client),
+            ValueShape.Bank => new BankClient(client),
+            var shape => new ReferenceClient(client, shape, retriesWrites: process.Number % 2 == 0),
+        };
     }
 
     public IClient OpenDirectClient(ProcessId process, string node, IReadOnlyList<NodeEndpoint> all)

@@ -98,23 +98,14 @@ internal sealed partial class ZooKeeperSystem(SystemContext setting, string prog
 
     /// <summary>Sends a four-letter command.</summary>
     /// <returns>Null if no answer arrives in time.</returns>
-    private static async Task<string?> AskAsync(NodeEndpoint endpoint, string word, CancellationToken cancellation)
-    {
-        using var soon = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        soon.CancelAfter(QueryTimeout);
-        try
+    private static Task<string?> AskAsync(NodeEndpoint endpoint, string word, CancellationToken cancellation) =>
+        NoAnswerErrors.AskWithinAsync(QueryTimeout, async soon =>
         {
-            await using var stream = await NodeConnector.OpenAsync(endpoint.ReachOf(ClientPort), soon.Token);
-            await stream.WriteAsync(Encoding.ASCII.GetBytes(word), soon.Token);
+            await using var stream = await NodeConnector.OpenAsync(endpoint.ReachOf(ClientPort), soon);
+            await stream.WriteAsync(Encoding.ASCII.GetBytes(word), soon);
             using var answer = new StreamReader(stream);
-            return await answer.ReadToEndAsync(soon.Token);
-        }
-        catch (Exception silent) when (NoAnswerErrors.Is(silent))
-        {
-            cancellation.ThrowIfCancellationRequested();
-            return null;
-        }
-    }
+            return await answer.ReadToEndAsync(soon);
+        }, cancellation);
 
     [GeneratedRegex("^Mode: (\\w+)", RegexOptions.Multiline)]
     private static partial Regex Mode();

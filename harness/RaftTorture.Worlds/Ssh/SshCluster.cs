@@ -10,7 +10,7 @@ using RaftTorture.Linux.Packets;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems.Http;
+using RaftTorture.Systems;
 using RaftTorture.Worlds.Network;
 
 namespace RaftTorture.Worlds.Ssh;

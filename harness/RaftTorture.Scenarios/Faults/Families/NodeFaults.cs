@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace RaftTorture.Scenarios.Faults;
 
-/// <summary>Generates the faults that need only their nodes and a few numbers. There is none while no target is free of other faults.</summary>
+/// <summary>Generates the faults that need only nodes and a few numbers. There is none while every target has another fault.</summary>
 public static class NodeFaults
 {
     /// <summary>A pause never hits all nodes: if all freeze together, none notices anything.</summary>
@@ -29,7 +29,7 @@ public static class NodeFaults
         return new Fault.StarveCpu(struck, Between(isFromStart ? 10 : 1, 30, ref random), isFromStart);
     });
 
-    /// <summary>The limit is a percentage of what a node uses when the fault starts. Below 100, the node must free memory at once.</summary>
+    /// <summary>The limit is a percentage of what a node uses when the fault starts. Below 100, it must free memory at once.</summary>
     public static DrawFault Memory(ImmutableArray<string> targets) =>
         Among(targets, (struck, ref random) => new Fault.SqueezeMemory(struck, Between(90, 110, ref random)));
 
