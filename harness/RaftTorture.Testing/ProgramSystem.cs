@@ -6,7 +6,6 @@ using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems;
 using RaftTorture.Systems.Described;
-using RaftTorture.Systems.Http;
 
 namespace RaftTorture.Testing;
 
