@@ -13,7 +13,7 @@ namespace RaftTorture.Cli.Tests;
 /// <summary>What the simulator's commands say when a history could not be decided, or when nothing was run.</summary>
 public class UnknownSimulationTests
 {
-    private const string Why = "the check of the history is undecided: out of memory";
+    private const string Why = "the check of the history did not finish: out of memory";
 
     private static readonly RunResult Valid = SimulatedRun.Of(new RunPlan { Seed = 7, FaultsForMs = 200 });
     private static readonly RunResult Unknown = Valid with { Undecided = Why };

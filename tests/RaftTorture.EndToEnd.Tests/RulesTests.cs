@@ -317,7 +317,7 @@ public class RulesTests : SweepFixture
 
         Assert.That(exitCode, Is.EqualTo(code), output + error);
         Assert.That($"{run.Results()}", Does.Contain(evidence));
-        Assert.That(output, Does.Contain("trial 0 of snapshot-conflict").And.Not.Contain("Everything looks good"));
+        Assert.That(output, Does.Contain("test 0 of snapshot-conflict").And.Not.Contain("Everything looks good"));
     }
 
     private static TortureRun Rules(params string[] flags) => TortureRun.StartRules([], [.. flags, "--jobs", "1", "--time-limit", "240"]);

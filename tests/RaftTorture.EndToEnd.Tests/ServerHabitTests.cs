@@ -18,7 +18,7 @@ public sealed class ServerHabitTests
         var (exitCode, output, error) = await run.EndAsync();
 
         Assert.That(exitCode, Is.EqualTo(ExitCode.Unknown), output + error);
-        Assert.That(output, Does.Contain("Undecided: pause (n1) was not confirmed: n1 kept running"));
+        Assert.That(output, Does.Contain("Unknown: pause (n1) was not confirmed: n1 kept running"));
         Assert.That(run.Lines("faults.jsonl").Select(receipt => receipt.GetProperty("confirmed").GetBoolean()), Has.Some.False);
     }
 

@@ -47,7 +47,7 @@ public sealed class JobPoolTests
         Assert.That(_started.Count(each => each.Job == "1"), Is.EqualTo(2));
         Assert.That((_started[again].Running, _started[again + 1].Running), Is.EqualTo((1, 1)));
         Assert.That(_completed, Is.EquivalentTo(new[] { "0", "1", "2", "3", "4", "5" }));
-        Assert.That(_lines, Has.One.EqualTo("1 failed or was undecided while the machine was overloaded: running it again, alone"));
+        Assert.That(_lines, Has.One.EqualTo("1 did not pass while the machine was overloaded: running it again, alone"));
     }
 
     [TestCase("liveness", Validity.Invalid, 9, Overload.None)]

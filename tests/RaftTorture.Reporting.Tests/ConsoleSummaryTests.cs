@@ -12,7 +12,7 @@ public class ConsoleSummaryTests
 {
     [TestCase(Validity.Valid, "Everything looks good!")]
     [TestCase(Validity.Invalid, "Analysis invalid!")]
-    [TestCase(Validity.Unknown, "Undecided: why.")]
+    [TestCase(Validity.Unknown, "Unknown: why.")]
     public void The_last_line_of_the_summary_states_the_verdict_in_fixed_words(Validity validity, string lastLine)
     {
         var run = SyntheticRun.Of(operations: 50) with { Verdict = new Verdict("all", validity, "why") };
@@ -25,7 +25,7 @@ public class ConsoleSummaryTests
     {
         var verdict = new Verdict("run", Validity.Unknown, "why") { Facts = [new("interrupted", "yes")] };
 
-        Assert.That(Written(SyntheticRun.Of(operations: 50) with { Verdict = verdict }).TrimEnd(), Does.EndWith("\nUndecided: the run was interrupted."));
+        Assert.That(Written(SyntheticRun.Of(operations: 50) with { Verdict = verdict }).TrimEnd(), Does.EndWith("\nUnknown: the run was interrupted."));
     }
 
     [Test]

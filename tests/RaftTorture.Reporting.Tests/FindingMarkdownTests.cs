@@ -74,7 +74,7 @@ public class FindingMarkdownTests
         Assert.That(text, Does.Contain("| 0 | n2 | write 1 | step 1 | step 1 |"));
         Assert.That(text, Does.Contain("| 1 | n1 | **read → null** (impossible) | step 3"));
         Assert.That(text, Does.Contain("step 1    installs a snapshot").And.Contain("1.2.3").And.Contain("serve --id 1"));
-        Assert.That(text, Does.Not.Contain("earlier line").And.Not.Contain("Earlier test.").And.Not.Contain("earlier episode"));
+        Assert.That(text, Does.Not.Contain("earlier line").And.Not.Contain("Earlier test.").And.Not.Contain("earlier test"));
     }
 
     [Test]

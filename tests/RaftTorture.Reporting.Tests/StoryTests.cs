@@ -30,7 +30,7 @@ public class StoryTests
             Is.EqualTo("By then n1 has answered a read of key x with null."));
     }
 
-    [TestCase(1.5, new[] { "1 earlier episode runs on this cluster (steps not shown): 'transfer/equal'.", "Second." })]
+    [TestCase(1.5, new[] { "1 earlier test runs on this cluster (steps not shown): 'transfer/equal'.", "Second." })]
     [TestCase(3, new[] { "First.", "Healed." }, Description = "the wrong read at 2 s is in the first episode")]
     public void A_timeline_has_only_the_steps_of_the_episode_that_failed(double secondStart, string[] sentences)
     {

@@ -40,7 +40,7 @@ internal static class CheckTable
     private static string TotalExpected(IReadOnlyList<CheckedFile> files)
     {
         var (right, wrong) = (files.Count(file => file.IsRight), files.Count(file => file.IsWrong));
-        return $"; {right} right, {wrong} WRONG, {files.Count(file => file.Target.Expected is not null) - right - wrong} undecided";
+        return $"; {right} right, {wrong} WRONG, {files.Count(file => file.Target.Expected is not null) - right - wrong} unknown";
     }
 
     /// <summary>The options that applied, once for all files that share them.</summary>
@@ -77,5 +77,5 @@ internal static class CheckTable
 
     private static string Expected(CheckedFile file) => file.Target.Expected is not { } expected ? ""
         : file.IsRight ? "right"
-        : $"{(file.IsWrong ? "WRONG, expected" : "undecided, expected")} {VerdictWords.Word(expected.Validity)}";
+        : $"{(file.IsWrong ? "WRONG, expected" : "unknown, expected")} {VerdictWords.Word(expected.Validity)}";
 }

@@ -110,7 +110,7 @@ internal static class SweepProgress
 
         IRunObserver Announce(RunDirectory directory)
         {
-            var subject = run.Plan.IsFuzz ? "running episodes" : "testing rules of Raft";
+            var subject = run.Plan.IsFuzz ? "testing faults" : "testing rules of Raft";
             output.WriteLine($"{subject} one step at a time, files in {RunConclusion.Shown(directory.Path)}");
             return new NoObserver();
         }

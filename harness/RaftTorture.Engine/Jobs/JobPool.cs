@@ -86,7 +86,7 @@ public sealed class JobPool(int? jobs, Action<string> report)
                 Adjust(ended!, overload);
                 if (overload == Overload.MayHaveDecided && ended!.HasShared)
                 {
-                    report($"{ended.Job} failed or was undecided while the machine was overloaded: running it again, alone");
+                    report($"{ended.Job} did not pass while the machine was overloaded: running it again, alone");
                     waiting.Enqueue((ended.Job, IsRepeat: true));
                     continue;
                 }

@@ -138,7 +138,7 @@ internal sealed class FuzzSweep : Sweep
             Cause = seen.Title,
             PassingTests = string.Join('\n', FindingTitle.PassingTests(seen.Trigger)),
             OtherFailures = others is [] ? null : string.Join("; ", others),
-            Repeated = $"{repeated} The search hit it in {English.Count(all.Count, "episode")} of {activities}. {ext4}".TrimEnd(),
+            Repeated = $"{repeated} The search hit it in {English.Count(all.Count, "test")} of {activities}. {ext4}".TrimEnd(),
             Directory = seen.Directory,
             Repeat = seen.Repeat,
             FoundBy = [.. kept.Verdict.Parts.Where(part => part.Validity == Validity.Invalid).Select(part => part.Checker)],
@@ -159,7 +159,7 @@ internal sealed class FuzzSweep : Sweep
             : tally is { Failures: > 0, Steps.IsEmpty: true } ? (FuzzState.Failed, "it failed before faults could be tried at its steps")
             : tally.Failures > 0 ? (FuzzState.Failed, $"{counts}; {tally.Failures} failed")
             : ledger.InconclusiveOf(tally.Activity.Id).FirstOrDefault()?.Outcome is TrialOutcome.Inconclusive open
-                ? (FuzzState.NotTested, $"inconclusive in {open.Why}")
+                ? (FuzzState.NotTested, $"no result for {open.Why}")
             : tally.IsUntestable ? (FuzzState.Untestable, WhyUntestable(Method.Fuzz, tally.Activity.Id, $"{tally.WhyNot}"))
             : ledger.IsDecided(tally.Activity.Id) ? (FuzzState.Passed, counts)
             : (FuzzState.NotTested, tally.WhyNot is { } whyNot ? RuleOutcome.WithBlocker(whyNot, tally.Blocker) : WhyNotRun);

@@ -75,7 +75,7 @@ internal sealed class RuleSweep : Sweep
     private RuleOutcome OutcomeOf(RuleTally tally, Ledger ledger) =>
         !(Search.OutcomeOf(tally)?.State > RuleState.Held)
         && ledger.InconclusiveOf(tally.Rule.Name).FirstOrDefault()?.Outcome is TrialOutcome.Inconclusive open
-            ? new(RuleState.NotTested, $"inconclusive: {open.Why}")
+            ? new(RuleState.NotTested, $"no result: {open.Why}")
         : Search.OutcomeOf(tally) is { State: RuleState.Untestable } lack
             ? lack with { Why = WhyUntestable(Method.Rules, tally.Rule.Name, lack.Why) }
         : Search.OutcomeOf(tally) is { } outcome ? outcome with { Why = RuleOutcome.WithBlocker(outcome.Why, outcome.Blocker) }

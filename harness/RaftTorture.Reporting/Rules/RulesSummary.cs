@@ -72,7 +72,7 @@ internal static class RulesSummary
         var why = validity == Validity.Invalid
             ? Headline.WithErrorLine(record.Verdict)
             : RuleOutcome.WithBlocker(RuleOutcome.From(record.Verdict, rule: null).Why, obstacle);
-        var trial = record.Plan.Episodes is null ? $"trial {record.Plan.Trial} of {record.Plan.Rules?[0]}: " : "";
+        var trial = record.Plan.Episodes is null ? $"test {record.Plan.Trial} of {record.Plan.Rules?[0]}: " : "";
         console.Write(new Paragraph()
             .Append($"\n{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}", StyleOf(validity))
             .Append($"  {trial}{VisibleText.Sentence(why)}\n"));

@@ -115,7 +115,7 @@ public static class Story
         var names = earlier <= MaxNamedEpisodes && plan.Episodes is { } all && all.Length == begun
             ? $": {string.Join("; ", all.Take(earlier).Select(episode => $"'{episode}'"))}"
             : "";
-        return $"{earlier} earlier {(earlier == 1 ? "episode runs" : "episodes run")} on this cluster (steps not shown){names}.";
+        return $"{earlier} earlier {(earlier == 1 ? "test runs" : "tests run")} on this cluster (steps not shown){names}.";
     }
 
     /// <summary>Whether one of the responses that contradict each other came between two actions.</summary>

@@ -84,6 +84,6 @@ internal sealed class TestedSituations(IReadOnlyList<SituationCoverage> situatio
         .GroupBy(each => each.WhyNot!, each => each.Name).Select(same => (string.Join(", ", same), same.Key));
 
     private string? OtherRules() => Rule.All.Select(rule => rule.Name).Except(TestedRules).ToArray() is [_, ..] rules
-        ? $"{FaultWords.Listed(rules)} were not exercised; 'raft-torture rules' tests each"
+        ? $"{FaultWords.Listed(rules)} were not tested; 'raft-torture rules' tests each"
         : null;
 }

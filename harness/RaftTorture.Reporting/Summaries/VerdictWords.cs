@@ -41,8 +41,8 @@ public static class VerdictWords
     public static string LastLine(Verdict verdict) => verdict.Validity switch
     {
         Validity.Valid => "Everything looks good!",
-        Validity.Unknown when verdict.Facts.Any(fact => fact.Key == Interrupted) => "Undecided: the run was interrupted.",
-        Validity.Unknown => $"Undecided: {VisibleText.Sentence(Headline.WithErrorLine(verdict)).TrimEnd('.')}.",
+        Validity.Unknown when verdict.Facts.Any(fact => fact.Key == Interrupted) => "Unknown: the run was interrupted.",
+        Validity.Unknown => $"Unknown: {VisibleText.Sentence(Headline.WithErrorLine(verdict)).TrimEnd('.')}.",
         Validity.Invalid => "Analysis invalid!",
         _ => throw new UnreachableException(),
     };

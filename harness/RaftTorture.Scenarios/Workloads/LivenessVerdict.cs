@@ -101,7 +101,7 @@ public static class LivenessVerdict
     /// loop does.
     /// </summary>
     internal static string Overloaded(string stall) =>
-        $"{stall}; that is inconclusive, because the nodes or other programs overloaded the machine";
+        $"{stall}; that proves nothing, because the nodes or other programs overloaded the machine";
 
     /// <summary>The verdict for a system whose nodes report no status: it does not claim that they caught up.</summary>
     public static Verdict ByClientsAlone(Verdict verdict) => verdict.Validity == Validity.Valid

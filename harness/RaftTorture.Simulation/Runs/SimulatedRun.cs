@@ -86,7 +86,7 @@ public sealed partial class SimulatedRun
         var verdict = finding is null && recovers ? CheckHistory() : null;
         if (verdict is { Validity: Validity.Invalid })
             finding = new Finding(Layer.Client, verdict.Checker, verdict.Summary, _cluster.Timeline.NowMs);
-        var undecided = verdict is { Validity: Validity.Unknown } ? $"the check of the history is undecided: {verdict.Summary}" : null;
+        var undecided = verdict is { Validity: Validity.Unknown } ? $"the check of the history did not finish: {verdict.Summary}" : null;
         if (finding is { Layer: Layer.Liveness } && !Serves(_plan.Clients) && Serves(new ClientSetup()))
             (finding, undecided) = (null, "clients with these settings are not served even by correct nodes without faults");
         foreach (var node in _cluster.Nodes.Where(node => node.IsUp))

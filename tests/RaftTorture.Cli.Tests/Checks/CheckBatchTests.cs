@@ -60,8 +60,8 @@ public sealed class CheckBatchTests
         Assert.That(answer.Output, Does.Match(@"(?m)^3 files, 4 operations in .* ms: 1 valid, 1 invalid, 0 unknown, 1 bad$"));
     }
 
-    [TestCase("valid", ExitCode.Valid, "1 right, 0 WRONG, 0 undecided")]
-    [TestCase("invalid", ExitCode.Invalid, "0 right, 1 WRONG, 0 undecided")]
+    [TestCase("valid", ExitCode.Valid, "1 right, 0 WRONG, 0 unknown")]
+    [TestCase("invalid", ExitCode.Invalid, "0 right, 1 WRONG, 0 unknown")]
     public async Task An_index_gives_the_interpretation_and_the_expected_verdict(string expected, int exitCode, string total)
     {
         var folder = $"index-{expected}";

@@ -19,7 +19,7 @@ public class UnknownRunTests
 
         Assert.That((decided.Validity, undecided.Validity), Is.EqualTo((Validity.Valid, Validity.Unknown)));
         Assert.That((undecided.Finding, undecided.Hash), Is.EqualTo(((Finding?)null, decided.Hash)));
-        Assert.That(RunNarrative.Of(undecided)[^1], Does.Contain("unknown, the check of the history is undecided"));
+        Assert.That(RunNarrative.Of(undecided)[^1], Does.Contain("unknown, the check of the history did not finish"));
     }
 
     [TestCase(1_000, 20_000)]
