@@ -88,7 +88,10 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
     });
 
     /// <summary>Suggests a budget in which every test could run, at the pace of the slowest method so far.</summary>
-    /// <remarks>The rules, activities and situations come before the fault classes, because the verdict depends on them.</remarks>
+    /// <remarks>
+    /// The rules, activities and situations come before the fault classes, because the verdict depends on them. Until a rule has passed,
+    /// only the forecast knows the pace.
+    /// </remarks>
     public string BudgetAdvice()
     {
         var situations = Situations.ToLookup(each => each.Name, each => each.WhyNot);
@@ -100,6 +103,8 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
         var minutes = plan.BudgetMinutes * factor;
         if (factor == 1 && OpenClasses > 0 && !Rules.Concat(Activities).Any(IsLate))
             minutes += Math.Max(1, ResultsOf(Method.Fuzz).Average(result => result.Seconds) / 60 * OpenClasses / Classes.Covered);
+        if (!Rules.Any(rule => rule.HasPassed) && Rules.Any(IsLate))
+            minutes = Math.Max(minutes, results.SelectMany(cases => cases).Max(result => result.Forecast?.Minutes) ?? 0);
         return minutes > plan.BudgetMinutes ? $"Set --budget to about {Math.Ceiling(minutes):0} minutes"
             : $"Set --budget to more than {Count(plan.BudgetMinutes, "minute")}";
     }

@@ -58,6 +58,18 @@ public class ValidationAdviceTests : ValidationFixture
     }
 
     [Test]
+    public async Task The_forecast_gives_the_budget_if_no_test_has_finished()
+    {
+        var forecast = new Forecast { Seconds = 30, SecondsPerTest = 20 };
+
+        var outcome = await PlayAsync(each =>
+            each.Method == Method.Rules ? Tested(each, Late("old-vote")) with { Forecast = forecast } : null);
+
+        Assert.That(forecast.Minutes, Is.GreaterThan(10));
+        Assert.That(outcome.Coverage.BudgetAdvice(), Does.Contain($"about {forecast.Minutes} minutes"));
+    }
+
+    [Test]
     public async Task A_blocker_is_listed_first_and_suppresses_the_advice_to_raise_the_budget()
     {
         var hindered = new SubjectStatus("one-vote", Validity.Unknown, "n2 did not win") { Obstacle = "the leader keeps campaigning" };

@@ -178,6 +178,7 @@ public class FindingMarkdownTests
         Assert.That(text, Does.EndWith("```sh\nrepeat it\n```\n"));
     }
 
+    [TestCase("as in raft.yaml@OLD,NEW, or a,@b", "as in `raft.yaml@OLD,NEW`, or `a,@b`")]
     [TestCase("ask @octocat or @org/team.", "ask `@octocat` or `@org/team`.")]
     [TestCase("entry #12, a/b#3|GH-4", "entry `#12`, `a/b#3`\\|`GH-4`")]
     [TestCase("`@a` https://github.com/a/b/issues/1", "\\``@a`\\` `https://github.com/a/b/issues/1`")]

@@ -128,10 +128,11 @@ internal sealed class CampaignOptions
             + (plan.Known?.Count ?? 0) switch { 0 => "", 1 => ", with 1 known finding", var many => $", with {many} known findings" };
         if (directory.IsFinished)
             SayFinished(directory, output, Warn);
+        var baseline = plan.Baseline is null ? "" : $", with the baseline {plan.Baseline.Version}";
         error.WriteLine(plan.Methods is null || directory.IsFinished
             ? $"campaign {plan.Name}{seeds}{resumed}, files in {directory.Path}"
             : plan.IsRetest ? VisibleText.Of($"Retesting {English.Count(plan.Known!.Count, "known finding")} of {plan.Systems[0]}")
-            : VisibleText.Of($"validating {plan.Systems[0]} for {plan.BudgetMinutes} min{seeds}{(before > 0 ? ", resumed" : "")}"));
+            : VisibleText.Of($"validating {plan.Systems[0]} for {plan.BudgetMinutes} min{seeds}{baseline}{(before > 0 ? ", resumed" : "")}"));
         if (!directory.IsFinished && plan.Methods is not null && Obligations.WhyPowerCutsAreMissing(plan) is { } why)
             Warn($"the verdict cannot be valid: {why}");
         var commands = new CommandContext(RunConclusion.Shown(directory.Path), CampaignResultWriter.RetestFlags(parsed, Store, Trend));

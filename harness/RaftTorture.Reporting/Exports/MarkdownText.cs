@@ -44,7 +44,7 @@ internal static partial class MarkdownText
 
     /// <summary>A word with <c>@name</c>, <c>#12</c>, <c>GH-12</c>, or the URL of an issue. It has no backtick or table bar.</summary>
     [GeneratedRegex(
-        @"(?<![\w./:@#-])(?<word>(?=[\w./:@#-]*?(@\w|#\d|GH-\d|/(issues|pull|discussions)/\d))[\w./:@#-]*\w)",
+        @"(?<![\w.,/:@#-])(?<word>(?=[\w.,/:@#-]*?(@\w|#\d|GH-\d|/(issues|pull|discussions)/\d))[\w.,/:@#-]*\w)",
         RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase)]
     private static partial Regex Reference();
 }
