@@ -15,11 +15,6 @@ enum { NAPS_PER_STEP = 3 };
 
 static int is_stepping;
 
-/* A thread that is killed in a call still seems to be in it, while it may wait for the kernel to free what the process had. */
-static int may_be_exiting;
-
-void suspect_exit(void) { may_be_exiting = 1; }
-
 /* --- Rest --- */
 
 i64 processor_ns(void) {
@@ -28,7 +23,7 @@ i64 processor_ns(void) {
     return sum;
 }
 
-/* Whether it sleeps or has ended, as opposed to waiting for the disk. */
+/* Whether it sleeps or has ended, as opposed to waiting for a processor, for the disk or for the tracer. */
 static int is_asleep(const struct thread *t) {
     char line[48];
     i64 n = CALL(pread64, t->stat, line, sizeof line, 0) - 3;
@@ -37,20 +32,20 @@ static int is_asleep(const struct thread *t) {
 }
 
 /*
- * A thread that waits for a processor or for the disk is awake, so this holds on a busy machine too. Most threads are in a call that only
- * waits, and need one read. Such a thread may also have stopped for the tracer, so the caller must look for stops afterwards.
+ * Both files are needed, in this order. A thread that has been woken, but has not reached its processor, still shows its system call.
+ * One that is preempted on its way into a sleep or out of it has the state S, but "running" in place of a call.
  */
 enum activity activity_of(const struct thread *t) {
     if (t->is_held) return BLOCKED;
     if (t->nap) return IDLE;
+    if (!is_asleep(t)) return AWAKE;
     char line[48] = {0}; /* "running", or the number of the call and its arguments: "202 0x7f3a5c 0x80 ..." */
     CALL(pread64, t->syscall, line, sizeof line - 1, 0);
     if (line[0] == 'r') return AWAKE;
     i64 call = call_in(line);
-    may_be_exiting |= call < 0; /* The main thread has ended before the others. */
     if (call == __NR_epoll_pwait || call == __NR_epoll_wait || call == __NR_pause) return IDLE;
     if (call == __NR_futex) return argument_in(line, 1) == FUTEX_WAIT_PRIVATE ? IDLE : BLOCKED;
-    return is_asleep(t) ? BLOCKED : AWAKE;
+    return BLOCKED;
 }
 
 /* The activity of the most active thread. The one that was awake last is likely to be so still, and is read first. */
@@ -63,8 +58,6 @@ enum activity program_activity(void) {
         if (own == AWAKE) return last_awake = index, AWAKE;
         if (own == BLOCKED) most = BLOCKED;
     }
-    if (may_be_exiting) EACH_THREAD(t) if (!t->is_held && !t->nap && !is_asleep(t)) return AWAKE;
-    may_be_exiting = 0;
     return most;
 }
 

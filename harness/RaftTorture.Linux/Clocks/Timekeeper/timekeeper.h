@@ -116,7 +116,6 @@ void begin_clock_call(struct thread *t, registers *r);
 /* An idle thread waits as Go's scheduler does. A blocked one sleeps in any other call, or is held. */
 enum activity { AWAKE, BLOCKED, IDLE };
 
-void suspect_exit(void);
 i64 processor_ns(void);
 enum activity activity_of(const struct thread *t);
 enum activity program_activity(void);
