@@ -92,8 +92,8 @@ public class PlanArgumentParserTests
         Assert.That(Read("--plan", "quick") is { Name: "quick", TimeLimitSeconds: 20 });
 
     [Test]
-    public void The_limits_of_the_checkers_also_have_the_names_that_check_uses() =>
-        Assert.That(Read("--deadline", "5", "--memory", "1000") is { CheckSeconds: 5, CheckBytes: 1000 });
+    public void The_limits_of_the_checkers_have_flags() =>
+        Assert.That(Read("--check-time-limit", "5", "--check-memory", "1000") is { CheckSeconds: 5, CheckBytes: 1000 });
 
     [TestCase("--concurrency 2n --node-count 3", 6)]
     [TestCase("--concurrency 7", 7)]

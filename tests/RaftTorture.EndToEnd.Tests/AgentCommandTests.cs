@@ -16,7 +16,7 @@ public sealed class AgentCommandTests
         Assert.That(await agent.StandardOutput.ReadLineAsync(), Does.Contain("\"ready\""));
         const string node = """{"command":["sleep","600"],"variables":{},"directory":"/"}""";
         await agent.StandardInput.WriteLineAsync($$"""{"say":"ask","id":1,"name":"StartNode","request":{{node}}}""");
-        var pid = Regex.Match((await agent.StandardOutput.ReadLineAsync())!, @"""pid"":(\d+)").Groups[1].Value;
+        var pid = Regex.Match((await agent.StandardOutput.ReadLineAsync())!, @"""value"":(\d+)").Groups[1].Value;
         Assert.That(File.Exists($"/proc/{pid}/status"), Is.True);
         Signals.Send(agent.Id, SigTerm);
         Assert.That(await agent.StandardOutput.ReadLineAsync(), Is.EqualTo("""{"say":"undone","problem":null}"""));
