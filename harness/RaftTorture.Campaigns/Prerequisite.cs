@@ -3,6 +3,7 @@ using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Campaigns;
 
@@ -57,13 +58,21 @@ internal sealed record Prerequisite(string Id, string Reason, Func<Audience, str
         Duplicates = new("detects-duplicates", "the system is not known to detect a retried write", AdviceOnSessions)
         {
             Rules = rule => rule.Prerequisites.HasFlag(RulePrerequisites.DuplicateDetection),
+        },
+        FreshReads = new("fresh-reads", $"needs {StaleReadPromise.Prerequisite}", _ => null)
+        {
+            Rules = rule => StaleReadPromise.WaivedRules.Contains(rule.Name),
+            Activities = activity => activity.Prerequisites.HasFlag(ActivityPrerequisites.FreshReads),
         };
 
     /// <summary>
     /// All prerequisites in the order in which to advise them: each follows those that it depends on, and the most useful come first.
     /// </summary>
     public static readonly Prerequisite[] All =
-        [Leader, Term, Applied, Root, Data, WorkingDigest, Digest, Members, Threshold, Snapshot, Transfer, Cas, Delete, Duplicates];
+    [
+        Leader, Term, Applied, Root, Data, WorkingDigest, Digest, Members, Threshold, Snapshot, Transfer, Cas, Delete, Duplicates,
+        FreshReads,
+    ];
 
     /// <summary>What it enables besides rules, activities and situations; null for nothing.</summary>
     public string? AlsoEnables { get; private init; }

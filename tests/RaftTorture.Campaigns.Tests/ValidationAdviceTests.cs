@@ -69,6 +69,16 @@ public class ValidationAdviceTests : ValidationFixture
         Assert.That(outcome.Coverage.BudgetAdvice(), Does.Contain($"about {forecast.Minutes} minutes"));
     }
 
+    [TestCase("first-read", false)]
+    [TestCase("old-vote", true)]
+    public async Task A_rule_that_stale_reads_rule_out_is_not_said_to_lack_time(string rule, bool lacksTime)
+    {
+        var outcome = await PlayAsync(each =>
+            each.Method == Method.Rules ? Tested(each, Held, Late(rule)) with { Lacks = [Prerequisite.FreshReads.Id] } : null);
+
+        Assert.That(outcome.Untested.Why(Method.Rules, rule)!.Kind, Is.EqualTo(lacksTime ? GapKind.Time : GapKind.Prerequisite));
+    }
+
     [Test]
     public async Task A_blocker_is_listed_first_and_suppresses_the_advice_to_raise_the_budget()
     {
