@@ -52,8 +52,8 @@ public sealed class RefusalIsFinal : Invariant
 
 /// <summary>A command of a session changes the data once, however often it is in the log (section 8, thesis 6.3).</summary>
 /// <remarks>
-/// Only the first node that applies an entry is checked. <see cref="StateMachineSafety"/> checks that the others reach the same state, replies
-/// included.
+/// Only the first node that applies an entry is checked. <see cref="StateMachineSafety"/> checks that the others reach the same state,
+/// replies included.
 /// </remarks>
 public sealed class ExactlyOnce : Invariant
 {
@@ -77,14 +77,16 @@ public sealed class ExactlyOnce : Invariant
 }
 
 /// <summary>
-/// A read sees everything that any node had committed when the read was requested. This detects many linearizability violations without a search.
+/// A read sees everything that any node had committed when the read was requested. This detects many linearizability violations without a
+/// search.
 /// </summary>
 public sealed class FreshRead : Invariant
 {
     private readonly Dictionary<long, LogIndex> _committedWhenAsked = [];
     private LogIndex _committed;
 
-    public override void OnStep(NodeView node, IReadOnlyList<DurableStateView> disks) => _committed = LogIndex.Max(_committed, node.CommitIndex);
+    public override void OnStep(NodeView node, IReadOnlyList<DurableStateView> disks) =>
+        _committed = LogIndex.Max(_committed, node.CommitIndex);
 
     public override void OnReadAsked(long readId) => _committedWhenAsked[readId] = _committed;
 
@@ -138,7 +140,8 @@ public sealed class LeaseDisjoint : Invariant
         foreach (var (term, (leader, untilMs)) in _leases)
         {
             if (term < node.Term && untilMs > Now())
-                throw Broken($"{node.Id} leads term {node.Term} at {Now()} ms, but the lease of {leader} in term {term} ends at {untilMs} ms");
+                throw Broken($"{node.Id} leads term {node.Term} at {Now()} ms, "
+                    + $"but the lease of {leader} in term {term} ends at {untilMs} ms");
         }
     }
 }

@@ -8,7 +8,8 @@ public sealed class CommitRule : Invariant
 {
     private readonly PerNode<(int Incarnation, LogIndex Commit)> _seen = new();
 
-    public override void OnStart(NodeView node, NodeId? votedFor, DurableStateView disk) => _seen[node.Id] = (node.Incarnation, node.CommitIndex);
+    public override void OnStart(NodeView node, NodeId? votedFor, DurableStateView disk) =>
+        _seen[node.Id] = (node.Incarnation, node.CommitIndex);
 
     public override void OnStep(NodeView node, IReadOnlyList<DurableStateView> disks)
     {
@@ -21,7 +22,9 @@ public sealed class CommitRule : Invariant
     }
 }
 
-/// <summary>A follower commits only entries that a leader has committed before, because it learns the commit index from leaders (Figure 2).</summary>
+/// <summary>
+/// A follower commits only entries that a leader has committed before, because it learns the commit index from leaders (Figure 2).
+/// </summary>
 /// <remarks>This also detects a follower that commits different entries of its own at these indexes.</remarks>
 public sealed class LeaderCommitsFirst : Invariant
 {
@@ -38,7 +41,8 @@ public sealed class LeaderCommitsFirst : Invariant
         else if (node.CommitIndex > Last)
             throw Broken($"{node.Id} is a follower and has committed {node.CommitIndex}, but no leader has committed more than {Last}");
         else if (node.CommitIndex > LogIndex.Zero && node.TermAt(node.CommitIndex) != _committed[(int)node.CommitIndex.Value - 1])
-            throw Broken($"{node.Id} is a follower and has committed {node.CommitIndex}@{node.TermAt(node.CommitIndex)}, but a leader has committed another entry there");
+            throw Broken($"{node.Id} is a follower and has committed {node.CommitIndex}@{node.TermAt(node.CommitIndex)}, "
+                + "but a leader has committed another entry there");
         hasLed = node.Role == Role.Leader;
     }
 
@@ -55,7 +59,8 @@ public sealed class StateMachineSafety : Invariant
     private readonly Dictionary<LogIndex, (Entry Entry, ulong StateHash)> _applied = [];
     private readonly PerNode<(int Incarnation, LogIndex Index)> _last = new();
 
-    public override void OnRestored(NodeId node, int incarnation, SnapshotView snapshot) => _last[node] = (incarnation, snapshot.Meta.LastIndex);
+    public override void OnRestored(NodeId node, int incarnation, SnapshotView snapshot) =>
+        _last[node] = (incarnation, snapshot.Meta.LastIndex);
 
     public override void OnApply(NodeId node, int incarnation, Entry entry, ulong stateHash)
     {
@@ -85,7 +90,9 @@ public sealed class SnapshotEquivalence : Invariant
     {
         if (entry.Index.Value != _reference.Count)
             return;
-        _reference.Add((stateHash, entry.Kind == EntryKind.Configuration ? ConfigurationCodec.Decode(entry.Payload.Span) : _reference[^1].Members));
+        _reference.Add((stateHash, entry.Kind == EntryKind.Configuration
+            ? ConfigurationCodec.Decode(entry.Payload.Span)
+            : _reference[^1].Members));
     }
 
     public override void OnRestored(NodeId node, int incarnation, SnapshotView snapshot)

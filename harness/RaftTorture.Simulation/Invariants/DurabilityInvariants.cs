@@ -6,7 +6,8 @@ namespace RaftTorture.Simulation.Invariants;
 /// Everything that a message promises is on the sender's disk before it is sent (Figure 2, "updated on stable storage before responding").
 /// </summary>
 /// <remarks>
-/// The entries may also have been on the disk and been replaced by a leader of a later term since. One flush covers a batch, which may contain both.
+/// The entries may also have been on the disk and been replaced by a leader of a later term since. One flush covers a batch, which may
+/// contain both.
 /// </remarks>
 public sealed class PersistBeforeSend : Invariant
 {
@@ -36,7 +37,8 @@ public sealed class AckIsKept : Invariant
 
     public override void OnSend(Message message, DurableStateView senders)
     {
-        if (message is not Message.AppendReply { IsSuccess: true } reply || reply.MatchIndex <= senders.LogStart.Index || reply.MatchIndex > senders.LastIndex)
+        if (message is not Message.AppendReply { IsSuccess: true } reply || reply.MatchIndex <= senders.LogStart.Index
+            || reply.MatchIndex > senders.LastIndex)
             return;
         ref var before = ref _agreed[senders.Owner];
         if (before.Disk != senders.Disk || before.Entry is not { } entry || before.Term < reply.Term || entry.Index < reply.MatchIndex)
@@ -57,8 +59,8 @@ public sealed class AckIsKept : Invariant
 
 /// <summary>Once any node considers an entry committed, that entry is on the disks of a majority of the voters, and stays there.</summary>
 /// <remarks>
-/// Only the last committed entry is checked, because logs with the same last entry are equal (<see cref="LogMatching"/>). A voter that lost its disk
-/// counts as if it still had its data: the others ignore it, so it cannot help to elect a leader without the entry.
+/// Only the last committed entry is checked, because logs with the same last entry are equal (<see cref="LogMatching"/>). A voter that lost
+/// its disk counts as if it still had its data: the others ignore it, so it cannot help to elect a leader without the entry.
 /// </remarks>
 public sealed class CommittedIsDurable : Invariant
 {
@@ -100,12 +102,15 @@ public sealed class RestartFidelity : Invariant
     public override void OnStart(NodeView node, NodeId? votedFor, DurableStateView disk)
     {
         if (new HardState(node.Term, votedFor) != disk.HardState)
-            throw Broken($"{node.Id} restarts in term {node.Term} with {(votedFor is null ? "no vote" : $"its vote for {votedFor}")}, its disk has {disk.HardState}");
+            throw Broken($"{node.Id} restarts in term {node.Term} with {(votedFor is null ? "no vote" : $"its vote for {votedFor}")}, "
+                + $"its disk has {disk.HardState}");
         if (node.Start.Index > disk.LogStart.Index || !EntriesBehind(disk.LogStart, node).SequenceEqual(disk.Entries))
-            throw Broken($"{node.Id} restarts with a log from {node.Start} to {node.LastIndex}, its disk has one from {disk.LogStart} to {disk.LastIndex}");
+            throw Broken($"{node.Id} restarts with a log from {node.Start} to {node.LastIndex}, "
+                + $"its disk has one from {disk.LogStart} to {disk.LastIndex}");
         if (node.SnapshotIndex != (disk.SnapshotIndex))
             throw Broken($"{node.Id} restarts from a snapshot up to {node.SnapshotIndex}, not {disk.SnapshotIndex}");
     }
 
-    private static IEnumerable<Entry> EntriesBehind(LogPosition start, NodeView node) => node.Log.Skip((int)(start.Index.Value - node.Start.Index.Value));
+    private static IEnumerable<Entry> EntriesBehind(LogPosition start, NodeView node) =>
+        node.Log.Skip((int)(start.Index.Value - node.Start.Index.Value));
 }

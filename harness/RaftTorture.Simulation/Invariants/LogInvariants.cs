@@ -107,7 +107,8 @@ public sealed class NoZombies : Invariant
 
 /// <summary>A follower acknowledges only entries that it shares with its leader (section 5.3).</summary>
 /// <remarks>
-/// <see cref="PersistBeforeSend"/> checks that they are on its disk. Replies to a deposed leader are not checked, because it does not count them.
+/// <see cref="PersistBeforeSend"/> checks that they are on its disk. Replies to a deposed leader are not checked, because it does not count
+/// them.
 /// </remarks>
 public sealed class HonestAck : Invariant
 {
@@ -119,18 +120,21 @@ public sealed class HonestAck : Invariant
 
     public override void OnSend(Message message, DurableStateView senders)
     {
-        if (message is not Message.AppendReply { IsSuccess: true } reply || senders.HardState.Term > reply.Term || _leaders.Of(reply.Term) is not { } leader)
+        if (message is not Message.AppendReply { IsSuccess: true } reply || senders.HardState.Term > reply.Term
+            || _leaders.Of(reply.Term) is not { } leader)
             return; // In a later term, another leader may have changed its log.
         if (reply.MatchIndex > leader.LastIndex)
-            throw Broken($"{reply.From} acknowledges {reply.MatchIndex} in term {reply.Term}, but the log of its leader ends at {leader.LastIndex}");
+            throw Broken($"{reply.From} acknowledges {reply.MatchIndex} in term {reply.Term}, "
+                + $"but the log of its leader ends at {leader.LastIndex}");
         if (reply.MatchIndex > leader.Start.Index && !senders.Holds(leader[reply.MatchIndex]))
-            throw Broken($"{reply.From} acknowledges {reply.MatchIndex} in term {reply.Term}, but lacks its leader's {leader[reply.MatchIndex]}");
+            throw Broken($"{reply.From} acknowledges {reply.MatchIndex} in term {reply.Term}, "
+                + $"but lacks its leader's {leader[reply.MatchIndex]}");
     }
 }
 
 /// <summary>
-/// During a term, the match index of a follower never decreases, never exceeds the leader's own log, and stays below the next index to send (Figure
-/// 2, matchIndex).
+/// During a term, the match index of a follower never decreases, never exceeds the leader's own log, and stays below the next index to send
+/// (Figure 2, matchIndex).
 /// </summary>
 public sealed class FollowerProgress : Invariant
 {
@@ -146,9 +150,11 @@ public sealed class FollowerProgress : Invariant
         {
             var follower = known.Of[i];
             if (follower.Match >= follower.Next || follower.Match > node.LastIndex)
-                throw Broken($"{node.Id} has match index {follower.Match} and next index {follower.Next} for {follower.Peer}, but its own log ends at {node.LastIndex}");
+                throw Broken($"{node.Id} has match index {follower.Match} and next index {follower.Next} for {follower.Peer}, "
+                    + $"but its own log ends at {node.LastIndex}");
             if (follower.Match < known.Before[i])
-                throw Broken($"{node.Id} lowers the match index of {follower.Peer} from {known.Before[i]} to {follower.Match} in term {node.Term}");
+                throw Broken(
+                    $"{node.Id} lowers the match index of {follower.Peer} from {known.Before[i]} to {follower.Match} in term {node.Term}");
             known.Before[i] = follower.Match;
         }
     }
@@ -162,8 +168,8 @@ public sealed class FollowerProgress : Invariant
 }
 
 /// <summary>
-/// The log starts at or before the end of the snapshot, the snapshot contains only committed entries, committed entries are in the log, and only they
-/// are applied.
+/// The log starts at or before the end of the snapshot, the snapshot contains only committed entries, committed entries are in the log, and
+/// only they are applied.
 /// </summary>
 public sealed class IndexOrder : Invariant
 {

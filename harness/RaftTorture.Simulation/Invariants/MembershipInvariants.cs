@@ -8,8 +8,8 @@ namespace RaftTorture.Simulation.Invariants;
 /// 4.1).
 /// </summary>
 /// <remarks>
-/// A decision is a won election or a commit by a leader. Decisions are ordered by term, not by time, because an old leader may learn late that a
-/// quorum has agreed.
+/// A decision is a won election or a commit by a leader. Decisions are ordered by term, not by time, because an old leader may learn late
+/// that a quorum has agreed.
 /// </remarks>
 public sealed class ConfigurationOverlap : Invariant
 {
@@ -61,7 +61,9 @@ public sealed class ConfigurationOverlap : Invariant
     }
 }
 
-/// <summary>A leader starts a membership change only if no other change is uncommitted, and if it has committed an entry of its own term.</summary>
+/// <summary>
+/// A leader starts a membership change only if no other change is uncommitted, and if it has committed an entry of its own term.
+/// </summary>
 /// <remarks>Thesis 4.1, with Ongaro's correction of July 2015.</remarks>
 public sealed class OneChangeAtATime : Invariant
 {
@@ -92,8 +94,8 @@ public sealed class OneChangeAtATime : Invariant
 }
 
 /// <summary>
-/// A leader promotes a learner only when it lacks few entries. Otherwise the next failure of a voter would stop the cluster until the learner has caught up
-/// (thesis 4.2.1).
+/// A leader promotes a learner only when it lacks few entries. Otherwise the next failure of a voter would stop the cluster until the
+/// learner has caught up (thesis 4.2.1).
 /// </summary>
 /// <param name="maxBehind">How many entries the learner may lack, as configured on the nodes.</param>
 public sealed class PromotedHasCaughtUp(int maxBehind) : Invariant
@@ -113,7 +115,8 @@ public sealed class PromotedHasCaughtUp(int maxBehind) : Invariant
             }
         }
 
-        if (before is null || !ReferenceEquals(before.Value.Members, node.Configuration) || before.Value.Term != node.Term || node.Role != Role.Leader)
+        if (before is null || !ReferenceEquals(before.Value.Members, node.Configuration) || before.Value.Term != node.Term
+            || node.Role != Role.Leader)
             _led[node.Id] = node.Role == Role.Leader ? (node.Term, node.Configuration) : null;
     }
 }

@@ -32,13 +32,15 @@ internal sealed class KvReasons(ModelExplanationContext evidence, Value initial)
             return new Reason(ViolationClass.FutureRead, $"{Start}, but no write of some part of it had started yet");
         var failed = Array.Find(failedInTime, call => CanBeMadeOf([.. evidence.Known, call]))
             ?? failedInTime.First(call => call.F != "get" && Shows(_seen, call));
-        return new Reason(ViolationClass.AbortedRead, $"{Start}, but {WrongFails.Name(failed)}, which wrote a part of it, {WrongFails.Ending(failed)}")
+        return new Reason(
+            ViolationClass.AbortedRead, $"{Start}, but {WrongFails.Name(failed)}, which wrote a part of it, {WrongFails.Ending(failed)}")
         {
             Named = [failed],
         };
     }
 
-    private IEnumerable<Value> Written => evidence.Calls.Concat(evidence.Failed).Where(call => call.F is "put" or "append").Select(call => call.Argument);
+    private IEnumerable<Value> Written =>
+        evidence.Calls.Concat(evidence.Failed).Where(call => call.F is "put" or "append").Select(call => call.Argument);
 
     /// <summary>The same text was there as another kind of value, such as the number 5 instead of the text "5".</summary>
     private Reason? OtherKind()
@@ -83,11 +85,15 @@ internal sealed class KvReasons(ModelExplanationContext evidence, Value initial)
         var staleMs = Milliseconds.Between(write.Completion!, _culprit.Invocation);
         var why = $"{write.F} {write.Argument.Shown()} had been acknowledged {Milliseconds.Before("earlier", staleMs)}";
         Call[] gets = [.. evidence.Calls.Where(call => call is { F: "get", IsOk: true } && call.InvokedAt > write.CompletedAt)];
-        var replacedAt = evidence.Calls.Where(call => IsLaterReplacement(call, write, gets)).Select(call => call.InvokedAt).DefaultIfEmpty(Call.Never).Min();
-        Call[] others = [.. gets.Where(call => call.CompletedAt < replacedAt && call.InvokedAt != _culprit.InvokedAt && !Shows(KvState.TextOf(call.Result), write))];
-        var isFound = gets.Any(call => call.InvokedAt > _culprit.CompletedAt && call.CompletedAt < replacedAt && Shows(KvState.TextOf(call.Result), write));
+        var replacedAt = evidence.Calls.Where(call => IsLaterReplacement(call, write, gets))
+            .Select(call => call.InvokedAt).DefaultIfEmpty(Call.Never).Min();
+        Call[] others = [.. gets.Where(call => call.CompletedAt < replacedAt && call.InvokedAt != _culprit.InvokedAt
+            && !Shows(KvState.TextOf(call.Result), write))];
+        var isFound = gets.Any(call => call.InvokedAt > _culprit.CompletedAt && call.CompletedAt < replacedAt
+            && Shows(KvState.TextOf(call.Result), write));
         var finders = gets.Where(call => Shows(KvState.TextOf(call.Result), write));
-        return !isFound && LostWriteEvidence.Confirmation(_culprit, finders, others, isReplaced: replacedAt != Call.Never, evidence.Calls) is { } second
+        return !isFound
+            && LostWriteEvidence.Confirmation(_culprit, finders, others, isReplaced: replacedAt != Call.Never, evidence.Calls) is { } second
             ? new Reason(ViolationClass.LostWrite, $"{Start}, but {why}, and no later get returned it: it is lost")
             {
                 Named = [second],
@@ -110,7 +116,9 @@ internal sealed class KvReasons(ModelExplanationContext evidence, Value initial)
             $"{Start}, but {reader} had got {earlier.Result.Shown()} ({since}), which is newer");
     }
 
-    /// <summary>Whether a put or delete may have replaced a write. An unknown one counts if a later get can have returned its text.</summary>
+    /// <summary>
+    /// Whether a put or delete may have replaced a write. An unknown one counts if a later get can have returned its text.
+    /// </summary>
     private static bool IsLaterReplacement(Call call, Call write, Call[] gets) =>
         call.F is "put" or "delete"
         && call.InvokedAt != write.InvokedAt
@@ -119,7 +127,8 @@ internal sealed class KvReasons(ModelExplanationContext evidence, Value initial)
 
     /// <summary>Puts and deletes that may have taken effect after a write, as far as the core tells.</summary>
     private IEnumerable<Call> Replacements(Call write, IReadOnlyList<Call> calls) => calls.Where(call =>
-        call.F is "put" or "delete" && call.InvokedAt != write.InvokedAt && !(evidence.IsInCore(call) && call.CompletedAt < write.InvokedAt));
+        call.F is "put" or "delete" && call.InvokedAt != write.InvokedAt
+        && !(evidence.IsInCore(call) && call.CompletedAt < write.InvokedAt));
 
     /// <summary>Whether the result can have grown from this text.</summary>
     private bool CanBegin(Call replacement) => _seen.StartsWith(BeginningOf(replacement), StringComparison.Ordinal);
