@@ -27,32 +27,27 @@ internal static class JsonListFormat
 }
 
 /// <summary>Reads JSON objects one after the other, wherever their lines end. Only one of them needs to be in memory.</summary>
-internal sealed class JsonObjectReader(Stream stream)
+internal sealed class JsonObjectReader(Stream stream) : TextWindow(stream, usualBytes: 64 << 10)
 {
-    private byte[] _buffer = new byte[64 << 10];
-    private int _start, _end;
-
-    /// <summary>The current line, from 1.</summary>
-    public int Line { get; private set; } = 1;
-
-    private ReadOnlySpan<byte> Rest => _buffer.AsSpan(_start.._end);
-
     /// <summary>Skips white space.</summary>
     /// <returns>False at the end of the file.</returns>
     public bool MoveToToken()
     {
-        do
-            Skip(Rest.Length - Rest.TrimStart(" \t\r\n"u8).Length);
-        while (Rest.IsEmpty && Fill());
-        return !Rest.IsEmpty;
+        while (true)
+        {
+            Skip(Text.Length - Text.TrimStart(" \t\r\n"u8).Length);
+            if (!Text.IsEmpty || IsLast)
+                return !Text.IsEmpty;
+            Fill();
+        }
     }
 
     /// <summary>Consumes a character if it comes next.</summary>
     public bool TryTake(char symbol)
     {
-        if (!MoveToToken() || Rest[0] != symbol)
+        if (!MoveToToken() || Text[0] != symbol)
             return false;
-        _start++;
+        Skip(1);
         return true;
     }
 
@@ -66,11 +61,12 @@ internal sealed class JsonObjectReader(Stream stream)
         var length = 0;
         while (hasMore && (length = LengthOfObject()) == 0)
         {
-            if (!Fill())
+            if (IsLast)
                 throw new HistoryFormatException(Line, "the file ends within the object that begins here");
+            Fill();
         }
 
-        json = Rest[..length];
+        json = Text[..length];
         line = Line;
         Skip(length);
         return hasMore;
@@ -79,9 +75,9 @@ internal sealed class JsonObjectReader(Stream stream)
     /// <returns>The length of the next object in bytes; 0 if it does not end within the buffer.</returns>
     private int LengthOfObject()
     {
-        if (Rest[0] != '{')
+        if (Text[0] != '{')
             throw new HistoryFormatException(Line, "an event must be a JSON object");
-        var reader = new Utf8JsonReader(Rest, isFinalBlock: false, new JsonReaderState(new() { MaxDepth = InputLimits.MaxDepth }));
+        var reader = new Utf8JsonReader(Text, isFinalBlock: false, new JsonReaderState(new() { MaxDepth = InputLimits.MaxDepth }));
         try
         {
             while (reader.Read())
@@ -97,22 +93,5 @@ internal sealed class JsonObjectReader(Stream stream)
             var reason = reader.CurrentDepth >= InputLimits.MaxDepth - 1 ? InputLimits.TooDeep : "this is not valid JSON";
             throw new HistoryFormatException(Line + (broken.LineNumber ?? 0), reason);
         }
-    }
-
-    private void Skip(int bytes) => (Line, _start) = (Line + Rest[..bytes].Count((byte)'\n'), _start + bytes);
-
-    /// <summary>Fills the whole buffer, so that a long object is not scanned again for each little piece of a pipe.</summary>
-    private bool Fill()
-    {
-        var rest = Rest;
-        if (rest.Length >= InputLimits.MaxEventBytes)
-            throw InputLimits.TooLong(Line);
-        if (rest.Length == _buffer.Length)
-            _buffer = new byte[_buffer.Length * 2];
-        rest.CopyTo(_buffer);
-        (_start, _end) = (0, rest.Length);
-        while (_end < _buffer.Length && TextDecoder.Read(stream, _buffer.AsSpan(_end), Line) is > 0 and var count)
-            _end += count;
-        return _end > rest.Length;
     }
 }
