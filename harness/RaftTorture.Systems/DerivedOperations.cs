@@ -22,9 +22,9 @@ internal static class DerivedOperations
     private static readonly ImmutableSortedDictionary<string, ImmutableArray<string>> Changes =
         ImmutableSortedDictionary.CreateRange<string, ImmutableArray<string>>(
         [
-            new(SetWorkload.Name, [Functions.Add]),
-            new(AppendWorkload.Name, [Functions.Append]),
-            new(CounterWorkload.Name, [Functions.Increment]),
+            new(UpdateWorkloads.Set, [Functions.Add]),
+            new(UpdateWorkloads.Append, [Functions.Append]),
+            new(UpdateWorkloads.Counter, [Functions.Increment]),
             new(LockWorkload.Name, [Functions.Acquire, Functions.Release]),
             new(BankWorkload.Name, [Functions.Transfer]),
         ]);
@@ -47,7 +47,7 @@ internal static class DerivedOperations
     /// </summary>
     private static Value Decode(Value stored, string workload) => (stored, workload) switch
     {
-        (Value.Nil, CounterWorkload.Name) => Value.Of(0),
+        (Value.Nil, UpdateWorkloads.Counter) => Value.Of(0),
         (Value.Nil, BankWorkload.Name) => BankWorkload.InitialBalances,
         (Value.Text { Content: [.. var parts, Separator] }, _) =>
             Value.Of(parts.Split(Separator).Select(part => ValueText.Read(part, ValueShape.Scalar))),

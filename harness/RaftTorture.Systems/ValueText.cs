@@ -69,10 +69,10 @@ public static class WorkloadValueShapes
 {
     public static ValueShape Of(string workload) => workload switch
     {
-        CounterWorkload.Name => ValueShape.Number,
+        UpdateWorkloads.Counter => ValueShape.Number,
         LockWorkload.Name => ValueShape.Lock,
         BankWorkload.Name => ValueShape.Bank,
-        AppendWorkload.Name or SetWorkload.Name or TransactionWorkload.Append => ValueShape.List,
+        UpdateWorkloads.Append or UpdateWorkloads.Set or TransactionWorkload.Append => ValueShape.List,
         _ => ValueShape.Scalar,
     };
 }

@@ -142,27 +142,21 @@ public static class NemesisValidation
 
     private static IEnumerable<string> Problems(string text, Plan plan)
     {
-        if (WhyUnreadable(text) is { } why)
-            return [why];
-        var trigger = TriggerText.Parse(text);
+        Trigger trigger;
+        try
+        {
+            trigger = TriggerText.Parse(text);
+        }
+        catch (PlanException malformed)
+        {
+            return [malformed.Message];
+        }
+
         if (trigger.Condition is Condition.MessagePassed && !plan.Traits().ReadsMessages)
             return [$"the trigger '{text}' waits for a message, which only the {WorldCatalog.Local} world's proxies can read: "
                 + $"use --world {WorldCatalog.Local}, or another condition"];
         var under = trigger.Target is null ? plan : plan with { PartitionTargets = [], NodeTargets = [] };
         return Problems(trigger.Family, under).Select(problem => $"the trigger '{text}': {problem}");
-    }
-
-    private static string? WhyUnreadable(string text)
-    {
-        try
-        {
-            TriggerText.Parse(text);
-            return null;
-        }
-        catch (PlanException refusal)
-        {
-            return refusal.Message;
-        }
     }
 
     private static string? WhyTooFew(FaultFamily family, Plan plan) => family.Kind switch

@@ -11,10 +11,10 @@ public static class WorkloadCatalog
     [
         new(MixedWorkload.Name, [Functions.Read, Functions.Write], MixedWorkload.Create),
         new(RegisterWorkload.Name, [Functions.Read, Functions.Write], RegisterWorkload.Create),
-        new(AppendWorkload.Name, [Functions.Read, Functions.Append], (plan, data, _) => AppendWorkload.Create(plan, data)),
-        new(SetWorkload.Name, [Functions.Read, Functions.Add], (plan, data, _) => SetWorkload.Create(plan, data)),
+        new(UpdateWorkloads.Append, [Functions.Read, Functions.Append], (plan, data, _) => UpdateWorkloads.CreateAppend(plan, data)),
+        new(UpdateWorkloads.Set, [Functions.Read, Functions.Add], (plan, data, _) => UpdateWorkloads.CreateSet(plan, data)),
         new(ReadsWorkload.Name, [Functions.Read, Functions.Write], (plan, data, _) => ReadsWorkload.Create(plan, data)),
-        new(CounterWorkload.Name, [Functions.Read, Functions.Increment], (plan, data, _) => CounterWorkload.Create(plan, data)),
+        new(UpdateWorkloads.Counter, [Functions.Read, Functions.Increment], (plan, data, _) => UpdateWorkloads.CreateCounter(plan, data)),
         new(LockWorkload.Name, [Functions.Read, Functions.Acquire, Functions.Release], (plan, data, _) => LockWorkload.Create(plan, data)),
         new(BankWorkload.Name, [Functions.Read, Functions.Transfer], (plan, data, _) => BankWorkload.Create(plan, data)),
         new(TransactionWorkload.Append, [Functions.Txn], (plan, data, _) => TransactionWorkload.Create(TransactionWorkload.Append, plan, data)),

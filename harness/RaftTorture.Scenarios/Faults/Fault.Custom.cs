@@ -7,10 +7,8 @@ public abstract partial record Fault
 {
     /// <param name="Name">The name in the plan, the history and the report.</param>
     /// <param name="IsMomentary">Whether it ends by itself.</param>
-    public sealed record Custom(string Name, ImmutableArray<string> Nodes, bool IsMomentary = false) : Fault
+    public sealed record Custom(string Name, ImmutableArray<string> Nodes, bool IsMomentary = false) : Fault(FaultKind.Custom)
     {
-        public override FaultKind Kind => FaultKind.Custom;
-
         public override string F => Name;
 
         public override Fault? Heal => IsMomentary ? null : new HealCustom(Name, Nodes);
@@ -20,13 +18,9 @@ public abstract partial record Fault
         public override string Description => $"{string.Join(' ', Nodes)}, {Name}";
     }
 
-    public sealed record HealCustom(string Name, ImmutableArray<string> Nodes) : Fault
+    public sealed record HealCustom(string Name, ImmutableArray<string> Nodes) : Fault(FaultKind.Custom)
     {
-        public override FaultKind Kind => FaultKind.Custom;
-
         public override string F => $"stop-{Name}";
-
-        public override Fault? Heal => null;
 
         public override bool IsHeal => true;
 

@@ -7,28 +7,21 @@ public abstract partial record Fault
 {
     /// <summary>The machine loses power: the node dies, and writes that were not fsynced are lost.</summary>
     /// <param name="Tail">What is left of the last writes.</param>
-    public sealed record CutPower(ImmutableArray<string> Nodes, PowerTail Tail = PowerTail.Lost) : Fault
+    public sealed record CutPower(ImmutableArray<string> Nodes, PowerTail Tail = PowerTail.Lost) : ExclusiveFault(FaultKind.Power, Nodes)
     {
-        public override FaultKind Kind => FaultKind.Power;
-
-        public override string F => "cut-power";
-
         public override Fault Heal => new RestorePower(Nodes);
-
-        public override ImmutableArray<string> Holds => Nodes;
 
         public override string Description => $"{string.Join(' ', Nodes)}, tail {Tail.ToString().ToLowerInvariant()}";
     }
 
     /// <summary>The file system replays its journal, and the node starts with the remaining data.</summary>
-    public sealed record RestorePower(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Power, "restore-power", Nodes);
+    public sealed record RestorePower(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Power, Nodes);
 
     /// <summary>The disk misbehaves while the node runs.</summary>
     /// <param name="DelayMs">The maximum delay of a write to a slow disk, milliseconds; otherwise 0.</param>
-    public sealed record BreakDisk(ImmutableArray<string> Nodes, DiskTrouble Trouble, int DelayMs = 0) : Fault
+    public sealed record BreakDisk(ImmutableArray<string> Nodes, DiskTrouble Trouble, int DelayMs = 0)
+        : ExclusiveFault(FaultKind.Disk, Nodes)
     {
-        public override FaultKind Kind => FaultKind.Disk;
-
         public override string F => Trouble switch
         {
             DiskTrouble.Full => "fill-disk",
@@ -39,22 +32,18 @@ public abstract partial record Fault
 
         public override Fault Heal => new MendDisk(Nodes);
 
-        public override ImmutableArray<string> Holds => Nodes;
-
         public override string Description => string.Join(' ', Nodes) + (DelayMs > 0 ? $", up to {DelayMs} ms" : "");
     }
 
     /// <summary>The disk works again. Nodes that exited because of it are started.</summary>
-    public sealed record MendDisk(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Disk, "mend-disk", Nodes);
+    public sealed record MendDisk(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Disk, Nodes);
 
     /// <summary>Damages durable data while the node is down, then starts the node.</summary>
     /// <param name="Seed">Selects the file and the position.</param>
-    public sealed record Corrupt(ImmutableArray<string> Nodes, DataDamage Damage, long Seed) : Fault
+    public sealed record Corrupt(ImmutableArray<string> Nodes, DataDamage Damage, long Seed) : ExclusiveFault(FaultKind.Corruption, Nodes)
     {
         /// <summary>The evidence that is recorded if a node had no file to damage, for example before its first snapshot.</summary>
         public const string NoData = "contains no data that could be damaged";
-
-        public override FaultKind Kind => FaultKind.Corruption;
 
         public override string F => Damage switch
         {
@@ -64,17 +53,13 @@ public abstract partial record Fault
         };
 
         public override Fault Heal => new MendData(Nodes);
-
-        public override ImmutableArray<string> Holds => Nodes;
-
-        public override string Description => string.Join(' ', Nodes);
     }
 
     /// <summary>
     /// Brings a damaged reference node back into service. If it cannot repair itself, it is replaced by a new member with an empty disk, as
     /// an operator would do. Nodes of other systems keep their damage, and the fault log records what became of them.
     /// </summary>
-    public sealed record MendData(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Corruption, "mend-data", Nodes);
+    public sealed record MendData(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Corruption, Nodes);
 }
 
 /// <summary>What survives a power cut, of the writes that were not fsynced.</summary>

@@ -6,46 +6,31 @@ namespace RaftTorture.Scenarios.Faults;
 public abstract partial record Fault
 {
     /// <summary>Sends the nodes their stop signal, all at once, and kills those that have not exited in time.</summary>
-    public sealed record Shutdown(ImmutableArray<string> Nodes) : Fault
+    public sealed record Shutdown(ImmutableArray<string> Nodes) : ExclusiveFault(FaultKind.Kill, Nodes)
     {
         internal const string Name = "shutdown";
 
         /// <summary>Nodes that are paused for a moment around the signal, so that the requests which need them are still open.</summary>
-        /// <remarks>The parser of scenarios runs no initializer.</remarks>
-        internal ImmutableArray<string> Stalled { get => field.IsDefault ? [] : field; init; }
-
-        public override FaultKind Kind => FaultKind.Kill;
-
-        public override string F => Name;
+        internal ImmutableArray<string> Stalled { get; init; } = [];
 
         public override Fault Heal => new Start(Nodes);
-
-        public override ImmutableArray<string> Holds => Nodes;
-
-        public override string Description => string.Join(' ', Nodes);
     }
 
     /// <summary>Kills a node and empties its disk. It stays a member.</summary>
     internal sealed record Wipe(string Node) : NodeLoss(Node)
     {
         public const string Name = "wipe";
-
-        public override string F => Name;
     }
 
     /// <summary>Kills a node and gives it a new address. Its name does not resolve until it is started again.</summary>
     internal sealed record ChangeAddress(string Node) : NodeLoss(Node)
     {
         public const string Name = "change-address";
-
-        public override string F => Name;
     }
 
     /// <summary>A kill after which the node returns on another machine.</summary>
-    internal abstract record NodeLoss(string Node) : Fault
+    internal abstract record NodeLoss(string Node) : Fault(FaultKind.Kill)
     {
-        public override FaultKind Kind => FaultKind.Kill;
-
         public override Fault Heal => new Start(Holds);
 
         public override ImmutableArray<string> Holds { get; } = [Node];

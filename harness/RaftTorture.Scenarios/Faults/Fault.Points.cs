@@ -12,10 +12,9 @@ public abstract partial record Fault
     /// <param name="HitsAll">Whether the fault hits all these nodes at that moment, as in a shared power cut, or only the first
     /// one.</param>
     /// <param name="Seed">Selects the point if the fault names none.</param>
-    public sealed record StrikePoint(ImmutableArray<string> Nodes, PointFault Strike, bool HitsAll = false, long Seed = 0) : Fault
+    public sealed record StrikePoint(ImmutableArray<string> Nodes, PointFault Strike, bool HitsAll = false, long Seed = 0)
+        : ExclusiveFault(FaultKind.Point, Nodes)
     {
-        public override FaultKind Kind => FaultKind.Point;
-
         public override string F => Strike.Effect switch
         {
             PointFaultKind.Kill => "kill-at-point",
@@ -29,11 +28,9 @@ public abstract partial record Fault
 
         public override Fault Heal => new LeavePoint(Nodes);
 
-        public override ImmutableArray<string> Holds => Nodes;
-
         public override string Description => $"{Strike.Text}: {(HitsAll || Nodes.Length == 1 ? "" : "first of ")}{string.Join(' ', Nodes)}";
     }
 
     /// <summary>Restarts the nodes that a fault at a point has killed, with their existing data.</summary>
-    public sealed record LeavePoint(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Point, "leave-point", Nodes);
+    public sealed record LeavePoint(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Point, Nodes);
 }

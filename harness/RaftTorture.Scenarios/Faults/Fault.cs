@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json;
 
 namespace RaftTorture.Scenarios.Faults;
 
@@ -27,17 +28,18 @@ public enum CutMode
 /// <summary>A fault or a heal. It is a value, so that it can be generated from a seed, recorded and repeated.</summary>
 public abstract partial record Fault
 {
-    private protected Fault()
-    {
-    }
+    private protected Fault(FaultKind kind) => Kind = kind;
 
-    public abstract FaultKind Kind { get; }
+    public FaultKind Kind { get; }
 
-    /// <summary>The name in the history, Jepsen's where Jepsen has one: <c>start-partition</c>, <c>kill</c>, <c>resume</c> ...</summary>
-    public abstract string F { get; }
+    /// <summary>
+    /// The name in the history, Jepsen's where Jepsen has one: <c>start-partition</c>, <c>kill</c>, <c>resume</c> ... By default it is the
+    /// name of the case with hyphens, as in a scenario.
+    /// </summary>
+    public virtual string F => JsonNamingPolicy.KebabCaseLower.ConvertName(GetType().Name);
 
     /// <summary>The fault that heals it; null for heals, and for faults that end by themselves.</summary>
-    public abstract Fault? Heal { get; }
+    public virtual Fault? Heal => null;
 
     /// <summary>Whether it heals another fault.</summary>
     public virtual bool IsHeal => false;
@@ -52,10 +54,8 @@ public abstract partial record Fault
     public abstract string Description { get; }
 
     /// <summary>Cuts directed links. Replaces any active partition.</summary>
-    public sealed record Partition(string Shape, ImmutableArray<Link> Cut, CutMode Mode = CutMode.Blackhole) : Fault
+    public sealed record Partition(string Shape, ImmutableArray<Link> Cut, CutMode Mode = CutMode.Blackhole) : Fault(FaultKind.Partition)
     {
-        public override FaultKind Kind => FaultKind.Partition;
-
         public override string F => "start-partition";
 
         public override Fault Heal => new HealPartition();
@@ -63,13 +63,9 @@ public abstract partial record Fault
         public override string Description => $"{Shape}: {string.Join(' ', Cut)}";
     }
 
-    public sealed record HealPartition : Fault
+    public sealed record HealPartition() : Fault(FaultKind.Partition)
     {
-        public override FaultKind Kind => FaultKind.Partition;
-
         public override string F => "stop-partition";
-
-        public override Fault? Heal => null;
 
         public override bool IsHeal => true;
 
@@ -77,45 +73,29 @@ public abstract partial record Fault
     }
 
     /// <summary>SIGKILL: the process cannot flush or close anything.</summary>
-    public sealed record Kill(ImmutableArray<string> Nodes) : Fault
+    public sealed record Kill(ImmutableArray<string> Nodes) : ExclusiveFault(FaultKind.Kill, Nodes)
     {
-        public override FaultKind Kind => FaultKind.Kill;
-
-        public override string F => "kill";
-
         public override Fault Heal => new Start(Nodes);
-
-        public override ImmutableArray<string> Holds => Nodes;
-
-        public override string Description => string.Join(' ', Nodes);
     }
 
     /// <summary>Starts nodes again with the data that they left.</summary>
-    public sealed record Start(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Kill, "start", Nodes);
+    public sealed record Start(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Kill, Nodes);
 
     /// <summary>SIGSTOP: the process freezes with its sockets open.</summary>
-    public sealed record Pause(ImmutableArray<string> Nodes) : Fault
+    public sealed record Pause(ImmutableArray<string> Nodes) : ExclusiveFault(FaultKind.Pause, Nodes)
     {
-        public override FaultKind Kind => FaultKind.Pause;
-
-        public override string F => "pause";
-
         public override Fault Heal => new Resume(Nodes);
-
-        public override ImmutableArray<string> Holds => Nodes;
-
-        public override string Description => string.Join(' ', Nodes);
     }
 
     /// <summary>SIGCONT.</summary>
-    public sealed record Resume(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Pause, "resume", Nodes);
+    public sealed record Resume(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Pause, Nodes);
 
     /// <summary>Impairs links. Replaces any active packet fault.</summary>
     /// <param name="Links">The directed links.</param>
     /// <param name="DelayMs">Added one-way delay, milliseconds.</param>
     /// <param name="JitterMs">Uniform jitter, milliseconds: each delay is <paramref name="DelayMs"/> ± this. Jitter alone never reorders.</param>
     /// <param name="BytesPerSecond">Rate limit of each link; null for none.</param>
-    public sealed record Packet(ImmutableArray<Link> Links, int DelayMs, int JitterMs, int? BytesPerSecond = null) : Fault
+    public sealed record Packet(ImmutableArray<Link> Links, int DelayMs, int JitterMs, int? BytesPerSecond = null) : Fault(FaultKind.Packet)
     {
         /// <summary>Share of packets that are lost, percent.</summary>
         public double LossPercent { get; init; }
@@ -132,8 +112,6 @@ public abstract partial record Fault
         /// <summary>Correlation between the fates of successive packets, percent: losses come in bursts.</summary>
         public double CorrelationPercent { get; init; }
 
-        public override FaultKind Kind => FaultKind.Packet;
-
         public override string F => "start-packet";
 
         public override Fault Heal => new HealPacket();
@@ -146,13 +124,9 @@ public abstract partial record Fault
         private static string Share(double percent, string fate) => percent > 0 ? $", {percent} % {fate}" : "";
     }
 
-    public sealed record HealPacket : Fault
+    public sealed record HealPacket() : Fault(FaultKind.Packet)
     {
-        public override FaultKind Kind => FaultKind.Packet;
-
         public override string F => "stop-packet";
-
-        public override Fault? Heal => null;
 
         public override bool IsHeal => true;
 
@@ -160,16 +134,20 @@ public abstract partial record Fault
     }
 }
 
-/// <summary>A heal that needs only its nodes.</summary>
-public abstract record NodesHeal(FaultKind Kind, string F, ImmutableArray<string> Nodes) : Fault
+/// <summary>A fault or a heal of some nodes.</summary>
+public abstract record NodesFault(FaultKind Kind, ImmutableArray<string> Nodes) : Fault(Kind)
 {
-    public override FaultKind Kind { get; } = Kind;
-
-    public override string F { get; } = F;
-
-    public override Fault? Heal => null;
-
-    public override bool IsHeal => true;
-
     public override string Description => string.Join(' ', Nodes);
+}
+
+/// <summary>A fault that excludes all others on its nodes.</summary>
+public abstract record ExclusiveFault(FaultKind Kind, ImmutableArray<string> Nodes) : NodesFault(Kind, Nodes)
+{
+    public override ImmutableArray<string> Holds => Nodes;
+}
+
+/// <summary>A heal that needs only its nodes.</summary>
+public abstract record NodesHeal(FaultKind Kind, ImmutableArray<string> Nodes) : NodesFault(Kind, Nodes)
+{
+    public override bool IsHeal => true;
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json.Serialization;
 
 namespace RaftTorture.Scenarios.Faults;
@@ -86,44 +85,28 @@ public enum FileChange
 }
 
 /// <summary>Why a fault was applied at this moment, if it was not simply due in its family's schedule.</summary>
-public abstract record FaultCause
+/// <param name="Name">The name that is recorded with the fault: a situation, <c>pause-kill 3/6</c>, or the trigger's text.</param>
+public record FaultCause(string Name)
 {
-    private FaultCause()
-    {
-    }
-
-    /// <summary>The name that is recorded with the fault: <c>pause-kill 3/6</c>, or the trigger's text.</summary>
-    public string Name => this switch
-    {
-        Stage stage => $"{stage.Sequence} {stage.Number}/{stage.Count}",
-        Situation situation => situation.Title,
-        Seen seen => seen.Trigger,
-        Point point => point.Trigger,
-        _ => throw new UnreachableException(),
-    };
+    /// <summary>It was the next stage of a fault sequence.</summary>
+    public static FaultCause Stage(string sequence, int number, int count) => new($"{sequence} {number}/{count}");
 
     /// <summary>The prefix for the fault's recorded evidence.</summary>
     /// <param name="nowNs">When the fault was started.</param>
-    public string Evidence(long nowNs) => this switch
-    {
-        Stage or Situation => $"{Name}: ",
-        Point => "",
-        Seen seen => string.Create(null, $"when {seen.What}, {Math.Max(0, nowNs - seen.AtNs) / 1e6:0.0} ms before: "),
-        _ => throw new UnreachableException(),
-    };
-
-    /// <summary>It was the next stage of a fault sequence.</summary>
-    public sealed record Stage(string Sequence, int Number, int Count) : FaultCause;
-
-    /// <summary>It belongs to a situation of a paced run.</summary>
-    public sealed record Situation(string Title) : FaultCause;
+    public virtual string Evidence(long nowNs) => $"{Name}: ";
 
     /// <summary>A trigger names a point in a node's execution. The fault's evidence says when it was reached.</summary>
-    public sealed record Point(string Trigger) : FaultCause;
+    public sealed record Point(string Name) : FaultCause(Name)
+    {
+        public override string Evidence(long nowNs) => "";
+    }
 
     /// <summary>The condition of a trigger was observed.</summary>
-    /// <param name="Trigger">Its text.</param>
     /// <param name="What">The observation, with names and figures.</param>
     /// <param name="AtNs">When it was observed, nanoseconds since the run started.</param>
-    public sealed record Seen(string Trigger, string What, long AtNs) : FaultCause;
+    public sealed record Seen(string Name, string What, long AtNs) : FaultCause(Name)
+    {
+        public override string Evidence(long nowNs) =>
+            string.Create(null, $"when {What}, {Math.Max(0, nowNs - AtNs) / 1e6:0.0} ms before: ");
+    }
 }

@@ -96,28 +96,28 @@ public sealed record Mix<T>(SeededRandom SeededRandom, ImmutableArray<IGenerator
 /// </summary>
 public sealed record Any<T>(ImmutableArray<IGenerator<T>> Inner) : IGenerator<T>
 {
-    public Step<T> Next(Context context)
+    public Step<T> Next(Context context) => FirstOf(Inner, Enumerable.Range(0, Inner.Length), _ => context, then => new Any<T>(then));
+
+    /// <summary>Asks some of the generators in order, until one emits.</summary>
+    /// <param name="combine">Builds the successor from those of all generators.</param>
+    internal static Step<T> FirstOf(
+        ImmutableArray<IGenerator<T>> all, IEnumerable<int> asked, Func<int, Context> contextOf,
+        Func<ImmutableArray<IGenerator<T>>, IGenerator<T>> combine)
     {
-        var asked = Inner;
         var over = 0;
         long? untilNs = null;
-        for (var i = 0; i < Inner.Length; i++)
+        foreach (var i in asked)
         {
-            var step = Inner[i].Next(context);
+            var step = all[i].Next(contextOf(i));
             if (step is Step<T>.Emit emit)
-                return emit with { Then = new Any<T>(asked.SetItem(i, emit.Then)) };
+                return emit with { Then = combine(all.SetItem(i, emit.Then)) };
             if (step is Step<T>.Pending pending)
-            {
-                asked = asked.SetItem(i, pending.Then);
-                untilNs = pending.Earlier(untilNs);
-            }
+                (all, untilNs) = (all.SetItem(i, pending.Then), pending.Earlier(untilNs));
             else
-            {
                 over++;
-            }
         }
 
-        return over == Inner.Length ? new Step<T>.Done() : new Step<T>.Pending(untilNs, new Any<T>(asked));
+        return over == all.Length ? new Step<T>.Done() : new Step<T>.Pending(untilNs, combine(all));
     }
 
     public IGenerator<T> Observe(Outcome<T> outcome) =>
@@ -127,29 +127,8 @@ public sealed record Any<T>(ImmutableArray<IGenerator<T>> Inner) : IGenerator<T>
 /// <summary>Gives each worker its own generator, by the worker's number. Done when all are done.</summary>
 public sealed record EachWorker<T>(ImmutableArray<IGenerator<T>> Own) : IGenerator<T>
 {
-    public Step<T> Next(Context context)
-    {
-        var asked = Own;
-        var over = 0;
-        long? untilNs = null;
-        foreach (var worker in context.Free)
-        {
-            var step = asked[worker].Next(context with { Free = [worker] });
-            if (step is Step<T>.Emit emit)
-                return emit with { Then = new EachWorker<T>(asked.SetItem(worker, emit.Then)) };
-            if (step is Step<T>.Pending pending)
-            {
-                asked = asked.SetItem(worker, pending.Then);
-                untilNs = pending.Earlier(untilNs);
-            }
-            else
-            {
-                over++;
-            }
-        }
-
-        return over == Own.Length ? new Step<T>.Done() : new Step<T>.Pending(untilNs, new EachWorker<T>(asked));
-    }
+    public Step<T> Next(Context context) =>
+        Any<T>.FirstOf(Own, context.Free, worker => context with { Free = [worker] }, then => new EachWorker<T>(then));
 
     public IGenerator<T> Observe(Outcome<T> outcome) =>
         new EachWorker<T>(Own.SetItem(outcome.Worker, Own[outcome.Worker].Observe(outcome)));

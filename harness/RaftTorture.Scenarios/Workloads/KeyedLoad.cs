@@ -10,16 +10,6 @@ internal static class KeyedLoad
     /// <summary>A key is also retired after this many unknown operations, far fewer than a search can handle (about 200).</summary>
     private const int UnknownPerKey = 25;
 
-    /// <summary>Two updates for every read.</summary>
-    /// <param name="valueOf">The argument of the n-th operation.</param>
-    public static RotatingKeys Updates(Plan plan, ITestData data, string function, Func<long, Value> valueOf) =>
-        Over(plan, data, (key, random) =>
-        {
-            var read = new Always<Operation>(_ => new Operation(Functions.Read, key, Value.Absent));
-            var update = new Always<Operation>(context => new Operation(function, key, valueOf(context.Serial)));
-            return new Mix<Operation>(random, [update, update, read]);
-        });
-
     /// <param name="load">Creates the endless load of one key, from its own random stream.</param>
     /// <param name="unknownPerKey">The number of unknown operations after which a key is retired.</param>
     public static RotatingKeys Over(

@@ -31,23 +31,15 @@ public static class LivenessVerdict
     /// <param name="unreadKeys">Keys that could not be read.</param>
     /// <param name="exits">Nodes that exited without a fault of the harness. A node that was killed from outside cannot be expected to
     /// recover.</param>
+    /// <param name="writes">Whether a write has succeeded; unknown if too few were tried, or their results could not be parsed.</param>
     public static Verdict Of(
         double limitSeconds,
         bool isHealed,
         IReadOnlyList<string> behindNodes,
         IReadOnlyList<string> silentNodes,
         IReadOnlyList<string> unreadKeys,
-        params IReadOnlyList<NodeExit> exits) => Of(limitSeconds, isHealed, behindNodes, silentNodes, unreadKeys, Validity.Valid, exits);
-
-    /// <param name="writes">Whether a write has succeeded; unknown if too few were tried, or their results could not be parsed.</param>
-    internal static Verdict Of(
-        double limitSeconds,
-        bool isHealed,
-        IReadOnlyList<string> behindNodes,
-        IReadOnlyList<string> silentNodes,
-        IReadOnlyList<string> unreadKeys,
-        Validity writes,
-        IReadOnlyList<NodeExit> exits)
+        Validity writes = Validity.Valid,
+        params IReadOnlyList<NodeExit> exits)
     {
         var complaint = (behindNodes, silentNodes, unreadKeys) switch
         {

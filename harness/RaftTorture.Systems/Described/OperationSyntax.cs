@@ -16,12 +16,12 @@ internal sealed record OperationSyntax(string Workload, string F, string Verb, s
 {
     public static ImmutableArray<OperationSyntax> All { get; } =
     [
-        new(SetWorkload.Name, Functions.Add, "ADD", ["value"], Echo),
-        new(SetWorkload.Name, Functions.Read, "READ-SET", [], (_, text) => Elements(text)),
-        new(AppendWorkload.Name, Functions.Append, "APPEND", ["value"], Echo),
-        new(AppendWorkload.Name, Functions.Read, "READ-LIST", [], (_, text) => Elements(text)),
-        new(CounterWorkload.Name, Functions.Increment, "INCREMENT", [], Echo),
-        new(CounterWorkload.Name, Functions.Read, "READ-COUNTER", [], (_, text) => Number(text ?? "0")),
+        new(UpdateWorkloads.Set, Functions.Add, "ADD", ["value"], Echo),
+        new(UpdateWorkloads.Set, Functions.Read, "READ-SET", [], (_, text) => Elements(text)),
+        new(UpdateWorkloads.Append, Functions.Append, "APPEND", ["value"], Echo),
+        new(UpdateWorkloads.Append, Functions.Read, "READ-LIST", [], (_, text) => Elements(text)),
+        new(UpdateWorkloads.Counter, Functions.Increment, "INCREMENT", [], Echo),
+        new(UpdateWorkloads.Counter, Functions.Read, "READ-COUNTER", [], (_, text) => Number(text ?? "0")),
         new(LockWorkload.Name, Functions.Acquire, "ACQUIRE", [], (_, text) => text is null ? Value.Absent : Number(text)),
         new(LockWorkload.Name, Functions.Release, "RELEASE", ["token"], Echo),
         new(LockWorkload.Name, Functions.Read, "R", [], (_, _) => Value.Absent),

@@ -136,8 +136,8 @@ public sealed class MachineFaultTests
     public void Restart_storms_are_quick_and_rolling_restarts_cover_all_running_nodes()
     {
         var view = Calm with { InForce = [new Fault.Pause(["n5"])] };
-        var storms = Draw<Fault.RestartStorm>(RestartFaultGenerator.Among(hasOtherVersion: false, NodeTargets.Choices)).ToList();
-        var rolling = Draw<Fault.RollingRestart>(RestartFaultGenerator.Among(hasOtherVersion: false, NodeTargets.Choices), view).ToList();
+        var storms = Draw<Fault.RestartStorm>(OperatorFaults.Restart(hasOtherVersion: false, NodeTargets.Choices)).ToList();
+        var rolling = Draw<Fault.RollingRestart>(OperatorFaults.Restart(hasOtherVersion: false, NodeTargets.Choices), view).ToList();
 
         Assert.That(storms.Select(fault => (fault.Times, fault.GapMs)), Has.All.Matches<(int Times, int GapMs)>(life => life is { Times: >= 3 and <= 8, GapMs: >= 50 and <= 500 }));
         Assert.That(rolling, Has.All.Matches<Fault.RollingRestart>(fault => fault.Nodes.Order().SequenceEqual(["n1", "n2", "n3", "n4"])));
@@ -146,7 +146,8 @@ public sealed class MachineFaultTests
     [TestCase(false, new[] { "rolling-restart" })]
     [TestCase(true, new[] { "rolling-restart", "upgrade", "downgrade" })]
     public void Upgrades_and_downgrades_need_a_second_version(bool hasOther, string[] names) =>
-        Assert.That(Draw<Fault.RollingRestart>(RestartFaultGenerator.Among(hasOther, ["one"])).Select(fault => fault.F).Distinct(), Is.EquivalentTo(names));
+        Assert.That(Draw<Fault.RollingRestart>(OperatorFaults.Restart(hasOther, ["one"])).Select(fault => fault.F).Distinct(),
+            Is.EquivalentTo(names));
 
     [Test]
     public void Packet_faults_combine_all_behaviours()
@@ -208,7 +209,7 @@ public sealed class MachineFaultTests
     public void A_member_is_replaced_half_the_time_and_only_if_the_cluster_tolerates_a_lost_disk()
     {
         var gone = Calm with { InForce = [new Fault.Kill(["n2", "n3"])] };
-        var draw = MembershipFaultGenerator.Among(mayStay: true, mayReplace: true, MembershipFaultGenerator.Choices);
+        var draw = OperatorFaults.Membership(mayStay: true, mayReplace: true, OperatorFaults.MembershipTargets);
 
         Assert.That(Draw<Fault.Replace>(draw), Has.Count.InRange(120, 280));
         Assert.That(Draw<Fault.Replace>(draw, gone), Is.Empty);
@@ -219,7 +220,7 @@ public sealed class MachineFaultTests
     public void A_system_whose_members_exit_when_removed_gets_replacements_and_no_plain_removals()
     {
         var gone = Calm with { InForce = [new Fault.Kill(["n2", "n3"])] };
-        var draw = MembershipFaultGenerator.Among(mayStay: false, mayReplace: true, MembershipFaultGenerator.Choices);
+        var draw = OperatorFaults.Membership(mayStay: false, mayReplace: true, OperatorFaults.MembershipTargets);
 
         Assert.That(Draw<Fault>(draw), Is.Not.Empty.And.All.InstanceOf<Fault.Replace>());
         Assert.That(Draw<Fault>(draw, gone), Is.Empty);

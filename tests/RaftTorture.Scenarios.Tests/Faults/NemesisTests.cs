@@ -146,7 +146,7 @@ public sealed class NemesisTests
     public void Leadership_is_transferred_to_a_running_follower_or_to_the_choice_of_the_leader()
     {
         var view = new ClusterView("n1", [new Fault.Kill(["n2"]), new Fault.Shrink("n3")]);
-        var successors = Draw(TransferFaultGenerator.Draw, view).Cast<Fault.Transfer>().Select(fault => fault.To).Distinct();
+        var successors = Draw(OperatorFaults.Transfer, view).Cast<Fault.Transfer>().Select(fault => fault.To).Distinct();
 
         Assert.That(successors, Is.EquivalentTo(new[] { null, "n4", "n5" }));
     }
@@ -184,7 +184,7 @@ public sealed class NemesisTests
     {
         var view = new ClusterView("n1", [new Fault.Kill(["n3", "n4"]), new Fault.Pause(["n5"])]);
 
-        Assert.That(Draw(TransferFaultGenerator.Draw, view), Is.Empty);
+        Assert.That(Draw(OperatorFaults.Transfer, view), Is.Empty);
         Assert.That(Draw(Removals, view), Is.Empty);
     }
 
@@ -194,7 +194,7 @@ public sealed class NemesisTests
         var view = new ClusterView("n1", []) { IsLeaderless = true };
         var back = new FaultCycle(Nodes, (_, _, ref _) => new Fault.Shrink("n3"), new SeededRandom(1)).Next(new Context(0, 0, [0])) as Step<Fault>.Emit;
 
-        Assert.That(Draw(TransferFaultGenerator.Draw, view), Is.Empty);
+        Assert.That(Draw(OperatorFaults.Transfer, view), Is.Empty);
         Assert.That(Draw(Removals, view), Is.Empty);
         Assert.That(Draw(Removals, view with { InForce = [new Fault.Shrink("n3")] }), Is.Empty);
         Assert.That(back!.Then.Next(new Context(0, 0, [0]) { Cluster = view }), Is.InstanceOf<Step<Fault>.Pending>());
@@ -262,7 +262,7 @@ public sealed class NemesisTests
     private static List<string> Play(Plan plan) =>
         [.. new Playback<Fault>().Take(NemesisSchedule.Create(plan), 200).Select(played => $"{played.AtNs} {played.Item.F} {played.Item.Description}")];
 
-    private static DrawFault Removals => MembershipFaultGenerator.Among(mayStay: true, mayReplace: false, MembershipFaultGenerator.Choices);
+    private static DrawFault Removals => OperatorFaults.Membership(mayStay: true, mayReplace: false, OperatorFaults.MembershipTargets);
 
     /// <summary>The faults of 400 attempts. An impossible one, such as a fault of the leader while there is none, is left out.</summary>
     private static List<Fault> Draw(DrawFault draw, ClusterView cluster)

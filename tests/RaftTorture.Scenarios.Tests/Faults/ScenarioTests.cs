@@ -23,6 +23,32 @@ public sealed class ScenarioTests
     public void A_shutdown_of_a_scenario_pauses_no_other_node() =>
         Assert.That(((Fault.Shutdown)FaultText.Parse(["shutdown", "n1"])).Stalled.Length, Is.Zero);
 
+    [TestCase("kill n1", "kill", "start")]
+    [TestCase("pause n1", "pause", "resume")]
+    [TestCase("shutdown n1", Fault.Shutdown.Name, "start")]
+    [TestCase("cut-power n1", "cut-power", "restore-power")]
+    [TestCase("shrink n1", "shrink", "grow")]
+    [TestCase("replace n1", "replace", "grow")]
+    [TestCase("bump-clock n1 offset-ms=5", "bump-clock", "reset-clock")]
+    [TestCase("strobe-clock n1 delta-ms=5 period-ms=5", "strobe-clock", "reset-clock")]
+    [TestCase("drift-clock n1 ppm=5", "drift-clock", "reset-clock")]
+    [TestCase("break-disk n1 trouble=full", "fill-disk", "mend-disk")]
+    [TestCase("corrupt n1 damage=truncate seed=1", "truncate", "mend-data")]
+    [TestCase("starve-cpu n1 percent=5", "starve-cpu", "release-cpu")]
+    [TestCase("squeeze-memory n1 percent=95", "squeeze-memory", "release-memory")]
+    [TestCase("strike-point n1 strike=kill before flush wal", "kill-at-point", "leave-point")]
+    [TestCase("restart-storm n1 times=3 gap-ms=50", "restart-storm", null)]
+    public void A_fault_and_its_heal_keep_their_names_in_the_history(string step, string name, string? healName)
+    {
+        var fault = FaultText.Parse(step.Split(' '));
+
+        Assert.That((fault.F, fault.Heal?.F), Is.EqualTo((name, healName)));
+    }
+
+    [Test]
+    public void The_losses_of_a_node_have_the_names_that_verdicts_look_for() => Assert.That(
+        (new Fault.Wipe("n1").F, new Fault.ChangeAddress("n1").F), Is.EqualTo((Fault.Wipe.Name, Fault.ChangeAddress.Name)));
+
     [TestCaseSource(nameof(Families))]
     public void Every_generated_fault_is_parsed_back_from_its_text(string name)
     {

@@ -11,7 +11,7 @@ public sealed class LivenessVerdictTests
     [TestCase(128 + 6, Validity.Invalid)]
     public void A_node_that_was_killed_from_outside_is_not_required_to_recover(int code, Validity expected)
     {
-        var verdict = LivenessVerdict.Of(10, isHealed: true, ["n2"], [], [], new NodeExit("n2", code, "node n2 ended"));
+        var verdict = LivenessVerdict.Of(10, isHealed: true, ["n2"], [], [], exits: new NodeExit("n2", code, "node n2 ended"));
 
         Assert.That(verdict.Validity, Is.EqualTo(expected), verdict.Summary);
     }
@@ -46,7 +46,8 @@ public sealed class LivenessVerdictTests
 
     [Test]
     public void A_recovered_cluster_is_valid_even_if_a_node_was_killed_from_outside() =>
-        Assert.That(LivenessVerdict.Of(10, isHealed: true, [], [], [], new NodeExit("n2", 137, "killed")).Validity, Is.EqualTo(Validity.Valid));
+        Assert.That(LivenessVerdict.Of(10, isHealed: true, [], [], [], exits: new NodeExit("n2", 137, "killed")).Validity,
+            Is.EqualTo(Validity.Valid));
 
     [Test]
     public void A_liveness_failure_quotes_the_last_client_error()

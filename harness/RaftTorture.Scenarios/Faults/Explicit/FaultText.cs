@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 using RaftTorture.Scenarios.Faults.Points;
 
@@ -17,7 +16,7 @@ public static class FaultText
     private const string OneWay = ">", BothWays = "<>", AnyPoint = "any point";
 
     private static readonly ImmutableSortedDictionary<string, Type> Cases = typeof(Fault).GetNestedTypes()
-        .Where(type => type.IsSubclassOf(typeof(Fault)) && !((Fault)RuntimeHelpers.GetUninitializedObject(type)).IsHeal)
+        .Where(type => type.IsSubclassOf(typeof(Fault)) && !Blank(type).IsHeal)
         .ToImmutableSortedDictionary(type => Hyphenated(type.Name), type => type, StringComparer.Ordinal);
 
     /// <summary>The names of all faults, without heals.</summary>
@@ -93,7 +92,7 @@ public static class FaultText
             ?? throw new FormatException($"must begin with wait, heal, repeat or a fault, not '{words[0]}': {string.Join(", ", Names)}");
         string[] nodes = [.. words.Skip(1).TakeWhile(word => !word.Contains('='))];
         var given = ReadFields(words.Skip(1 + nodes.Length), type);
-        var fault = (Fault)RuntimeHelpers.GetUninitializedObject(type);
+        var fault = Blank(type);
         foreach (var field in FieldsOf(type))
         {
             var name = Hyphenated(field.Name);
@@ -103,6 +102,13 @@ public static class FaultText
 
         fault = WithTarget(fault, ParseTarget(TargetOf(type), nodes));
         return fault is Fault.Partition partition ? partition with { Shape = "listed" } : fault;
+    }
+
+    /// <summary>Creates a fault whose fields all have the default value of their type.</summary>
+    private static Fault Blank(Type type)
+    {
+        var constructor = type.GetConstructors()[0];
+        return (Fault)constructor.Invoke(new object?[constructor.GetParameters().Length]);
     }
 
     /// <summary>A value may have several words: it ends at the next field.</summary>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Diagnostics;
 using RaftTorture.Scenarios.Generators;
 using RaftTorture.Scenarios.Plans;
 
@@ -34,8 +33,7 @@ public static class CorruptionFaultGenerator
         if (cluster.InForce.OfType<Fault.Corrupt>().FirstOrDefault() is { } open)
             return cluster.IsLeaderless ? null : open.Heal;
         var struck = NodeTargets.Draw(targets, NodeTargets.Members(nodes, cluster), cluster, ref random);
-        ImmutableArray<string> damaged = [.. struck.Take(MaxAdditional(nodes, cluster))];
-        return damaged.IsEmpty ? null : new Fault.Corrupt(damaged, Damage(random.Pick(damages)), (long)(random.Bits() >> 1));
+        return Corrupt([.. struck.Take(MaxAdditional(nodes, cluster))], damages, ref random);
     };
 
     /// <summary>The number of nodes that may be damaged in addition to those already lost.</summary>
@@ -47,15 +45,9 @@ public static class CorruptionFaultGenerator
     {
         var drawn = NodeTargets.Draw(targets, nodes, cluster with { Damaged = [] }, ref random);
         var added = drawn.Except(cluster.Damaged).Take((nodes.Length - 1) / 2 - cluster.Damaged.Length);
-        ImmutableArray<string> damaged = [.. drawn.Intersect(cluster.Damaged), .. added];
-        return damaged.IsEmpty ? null : new Fault.Corrupt(damaged, Damage(random.Pick(damages)), (long)(random.Bits() >> 1));
+        return Corrupt([.. drawn.Intersect(cluster.Damaged), .. added], damages, ref random);
     };
 
-    private static DataDamage Damage(string name) => name switch
-    {
-        "bitflip" => DataDamage.BitFlip,
-        "truncate" => DataDamage.Truncate,
-        Wipe => DataDamage.Wipe,
-        _ => throw new UnreachableException(),
-    };
+    private static Fault.Corrupt? Corrupt(ImmutableArray<string> nodes, ImmutableArray<string> damages, ref SeededRandom random) =>
+        nodes.IsEmpty ? null : new(nodes, Enum.Parse<DataDamage>(random.Pick(damages), ignoreCase: true), (long)(random.Bits() >> 1));
 }

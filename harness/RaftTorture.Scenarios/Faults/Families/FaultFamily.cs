@@ -85,12 +85,12 @@ public static class FamilyCatalog
         new("cpu", FaultKind.Cpu, NodeTargets.Choices, (_, targets) => NodeFaults.Cpu(targets)),
         new("memory", FaultKind.Memory, NodeTargets.Choices, (_, targets) => NodeFaults.Memory(targets)),
         new("restart", FaultKind.Restart, NodeTargets.Choices, (plan, targets) =>
-            RestartFaultGenerator.Among(plan.HasOtherVersion, targets)),
-        new("transfer", FaultKind.Transfer, [], (_, _) => TransferFaultGenerator.Draw),
+            OperatorFaults.Restart(plan.HasOtherVersion, targets)),
+        new("transfer", FaultKind.Transfer, [], (_, _) => OperatorFaults.Transfer),
         new("snapshot", FaultKind.Snapshot, NodeTargets.Choices, (_, targets) => NodeFaults.Snapshot(targets)),
-        new("membership", FaultKind.Membership, MembershipFaultGenerator.Choices, (plan, targets) => plan.System == Plan.ReferenceSystem
-            ? MembershipFaultGenerator.Among(mayStay: true, mayReplace: WorldCatalog.Has(plan.World, FaultKind.Corruption), targets)
-            : MembershipFaultGenerator.Among(mayStay: false, mayReplace: true, targets)),
+        new("membership", FaultKind.Membership, OperatorFaults.MembershipTargets, (plan, targets) => plan.System == Plan.ReferenceSystem
+            ? OperatorFaults.Membership(mayStay: true, mayReplace: WorldCatalog.Has(plan.World, FaultKind.Corruption), targets)
+            : OperatorFaults.Membership(mayStay: false, mayReplace: true, targets)),
         new("point", FaultKind.Point, NodeTargets.Choices, (plan, targets) =>
             PointFaultGenerator.Among(FaultFilter.PointEffects.Of(plan), targets)),
     ];

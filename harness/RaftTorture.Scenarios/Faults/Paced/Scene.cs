@@ -139,7 +139,7 @@ internal sealed partial class Scene(Plan plan, PacedLoad load, ClusterTraits tra
         // A paused leader may also get cut off. That election is still measured, so that a split vote in the first one does not set the
         // pace of the whole run.
         _deposedNs = isRemoval && _deposedNs is not null ? _deposedNs : deposes ? NowNs : null;
-        return new FaultCause.Situation(_situation);
+        return new FaultCause(_situation);
     }
 
     /// <summary>Cancels all instructions to the load, because a script may end in the middle of a situation.</summary>

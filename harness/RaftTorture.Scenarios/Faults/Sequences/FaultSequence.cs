@@ -17,7 +17,8 @@ public sealed record FaultSequence(string Name, ImmutableArray<FaultKind> Kinds,
     public string OldName { get; init; } = Name;
 
     /// <summary>The recorded causes of the last stage, which prove that the sequence completed. Older runs may use the old name.</summary>
-    public ImmutableArray<string> Ends => [.. new[] { Name, OldName }.Select(name => new FaultCause.Stage(name, Stages.Length, Stages.Length).Name)];
+    public ImmutableArray<string> Ends =>
+        [.. new[] { Name, OldName }.Select(name => FaultCause.Stage(name, Stages.Length, Stages.Length).Name)];
 }
 
 /// <summary>Generates the fault of a stage, or null if it is impossible now.</summary>

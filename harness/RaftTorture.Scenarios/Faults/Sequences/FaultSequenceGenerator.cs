@@ -77,7 +77,7 @@ public sealed record FaultSequenceGenerator(FaultSequence FaultSequence, Immutab
 
     private Step<Fault>.Emit Emit(Fault fault, Context context, FaultSequenceGenerator then) => new(fault, context.Free[0], then)
     {
-        Cause = new FaultCause.Stage(FaultSequence.Name, Position + 1, FaultSequence.Stages.Length),
+        Cause = FaultCause.Stage(FaultSequence.Name, Position + 1, FaultSequence.Stages.Length),
     };
 
     private Step<Fault>.Pending Wait(Context context) => new(context.NowNs + RetryNs, this);
