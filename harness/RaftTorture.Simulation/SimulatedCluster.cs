@@ -30,7 +30,7 @@ internal sealed class SimulatedCluster
     public SimulatedCluster(
         NodeSetup setup, int nodes, NetworkConditions climate, Prng prng, Func<string> story, IReadOnlyList<string>? overlooked = null, RunTrace? trace = null)
     {
-        (Setup, MaxInboxMessages) = (setup, setup.MaxInboxMessages);
+        (Setup, MaxInboxMessages) = (setup, setup.Plan.MaxInboxMessages);
         Trace = trace is null ? null : new WorldTrace(trace, this);
         Steps = new StepLog(() => Timeline.NowUs, story);
         _connections = new (int, int)[nodes + 1, nodes + 1];
@@ -40,7 +40,9 @@ internal sealed class SimulatedCluster
         InvariantMonitor = new([.. Invariant.All().Concat(setup.Invariants).Where(each => overlooked?.Contains(each.Name) != true)]);
         foreach (var invariant in InvariantMonitor.All)
             (invariant.Now, invariant.Story) = (() => Timeline.NowMs, Steps.ToString);
-        _nodes = [.. durabilityModels.Select(durability => new SimulatedNode(durability.Storage.Owner, this, prng.Split(), durability, ClockOf(prng)))];
+        var drift = setup.Plan.ClockDriftPermille;
+        SimulatedNode NodeOn(DurabilityModel disk) => new(disk.Storage.Owner, this, prng.Split(), disk, ClockOf(prng, drift));
+        _nodes = [.. durabilityModels.Select(NodeOn)];
         foreach (var node in _nodes)
             node.Start();
     }
@@ -61,7 +63,7 @@ internal sealed class SimulatedCluster
     public RunHash Hash { get; } = new();
 
     /// <summary>
-    /// The current inbox limit, at first <see cref="NodeSetup.MaxInboxMessages"/>. It is lifted when the faults end, because dropping
+    /// The current inbox limit, at first <see cref="RunPlan.MaxInboxMessages"/>. It is lifted when the faults end, because dropping
     /// messages is a fault.
     /// </summary>
     public int MaxInboxMessages { get; set; }
@@ -152,8 +154,8 @@ internal sealed class SimulatedCluster
 
     public void Repairs(SimulatedNode node) => Repairing?.Invoke(node);
 
-    private NodeClock ClockOf(Prng prng) =>
-        new(prng.Between(0, 1_000_000), (int)prng.Between(1000 - Setup.ClockDriftPermille, 1000 + Setup.ClockDriftPermille));
+    private static NodeClock ClockOf(Prng prng, int driftPermille) =>
+        new(prng.Between(0, 1_000_000), (int)prng.Between(1000 - driftPermille, 1000 + driftPermille));
 
     private Configuration FoundingOf(NodeId id) => Setup.Founders.Contains(id) ? Configuration.Of(Setup.Founders) : Configuration.Empty;
 

@@ -18,9 +18,6 @@ public static class NodeHost
     /// <summary>The node's state contradicted the Raft protocol, and the node stopped before it could send anything wrong.</summary>
     public const int BrokenPromise = 70;
 
-    /// <inheritdoc cref="RunAsync(string[], NodeHooks)"/>
-    public static Task<int> RunAsync(string[] arguments, RaftRules rules) => RunAsync(arguments, NodeHooks.None with { Replica = ReplicaHooks.None with { Rules = rules } });
-
     /// <summary>Returns the exit code of the process. Errors are one line on standard error.</summary>
     /// <param name="arguments">The options that <c>--help</c> lists.</param>
     /// <param name="hooks">The defaults, except for mutants.</param>

@@ -1,4 +1,3 @@
 using RaftTorture.Node;
-using RaftTorture.Raft;
 
-return await NodeHost.RunAsync(args, RaftRules.Paper);
+return await NodeHost.RunAsync(args, NodeHooks.None);

@@ -98,7 +98,7 @@ public sealed class MembershipStoryTests
         var cluster = new ScriptedCluster(new ClusterOptions
         {
             Spares = 1,
-            Hooks = isPromotedAnyway ? PromotesAnybody.Mutant.Hooks : ReplicaHooks.None,
+            Hooks = isPromotedAnyway ? Mutant.Of<PromotesAnybody>().Hooks : ReplicaHooks.None,
             Configure = config => config with { MaxEntriesPerAppend = 1 },
         });
         var leader = cluster.ElectLeader();

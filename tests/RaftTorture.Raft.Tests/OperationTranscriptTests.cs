@@ -33,7 +33,7 @@ public sealed class OperationTranscriptTests
                 send n1: accepted up to 2, round 0, term 1
                 apply 1@1:- 2@1:[n1 (n2)]
                 the members are n1 (n2)
-            5 ms  n1: is asked to promote n2
+            5 ms  n1: is asked to promote n2 to a voter
                 accept as 3@1
                 send n2: append after 2@1: 3@1:[n1 n2]; commit 2, round 0, term 1
                 persist 3@1:[n1 n2]

@@ -30,7 +30,7 @@ internal sealed partial class ScriptedCluster
         {
             Founders = [.. Enumerable.Range(1, options.Nodes).Select(number => new NodeId(number))],
             Configure = options.Configure,
-            SnapshotBytesPerBatch = options.SnapshotBytesPerBatch,
+            Plan = NodeSetup.DefaultPlan with { SnapshotBytesPerBatch = options.SnapshotBytesPerBatch },
             Storage = options.Storage,
             MinFlushUs = options.MaxFlushUs / 10,
             MaxFlushUs = options.MaxFlushUs,

@@ -47,7 +47,7 @@ public static class FaultDescription
         _ => throw new UnreachableException($"unknown fault {fault}"),
     };
 
-    private static string Of(MembershipChange change) => change switch
+    internal static string Of(MembershipChange change) => change switch
     {
         MembershipChange.AddLearner => $"add {change.Node} as a learner",
         MembershipChange.Promote => $"promote {change.Node} to a voter",

@@ -16,7 +16,7 @@ internal static class StepText
         Input.Propose propose => $"is asked to append {Runs.Plural.Of(propose.Proposals.Length, "command")}",
         Input.Read read => $"is asked for {Runs.Plural.Of(read.ReadIds.Length, "read")}",
         Input.Persisted persisted => $"has {persisted.LastIndex}@{persisted.LastTerm} on disk",
-        Input.ChangeMembership change => $"is asked to {Of(change.Change)}",
+        Input.ChangeMembership change => $"is asked to {Faults.FaultDescription.Of(change.Change)}",
         Input.TransferLeadership transfer => $"is asked to transfer leadership to {transfer.Target?.ToString() ?? "anybody"}",
         Input.RequestSnapshot => "is asked for a snapshot",
         Input.SnapshotTaken taken => $"has a snapshot up to {Of(taken.Snapshot)} on disk",
@@ -99,15 +99,6 @@ internal static class StepText
         LogCommand.Once { Command: KvCommand.Put put } => $"{put.Key}={put.Value}",
         LogCommand.Once once => $"{once.Command}",
         _ => $"{command}",
-    };
-
-    private static string Of(MembershipChange change) => change switch
-    {
-        MembershipChange.AddLearner => $"add {change.Node} as a learner",
-        MembershipChange.Promote => $"promote {change.Node}",
-        MembershipChange.Demote => $"demote {change.Node}",
-        MembershipChange.Remove => $"remove {change.Node}",
-        _ => throw new UnreachableException($"unknown change {change}"),
     };
 
     private static string Of(LogPosition position) => $"{position.Index}@{position.Term}";

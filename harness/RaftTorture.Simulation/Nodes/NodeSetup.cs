@@ -10,6 +10,8 @@ namespace RaftTorture.Simulation.Nodes;
 /// <summary>The settings that all nodes of a simulated cluster share.</summary>
 public sealed record NodeSetup
 {
+    public static readonly RunPlan DefaultPlan = new() { Seed = 0, MaxInboxMessages = int.MaxValue, MaxInboxRequests = int.MaxValue };
+
     /// <summary>The founding members. Other nodes can be added.</summary>
     public required ImmutableArray<NodeId> Founders { get; init; }
 
@@ -19,31 +21,17 @@ public sealed record NodeSetup
     /// <summary>Small segments, so that short runs have several.</summary>
     public StorageOptions Storage { get; init; } = new() { SegmentBytes = 16 * 1024, SnapshotFlushBytes = 4 * 1024 };
 
-    public int SnapshotBytesPerBatch { get; init; } = 16 * 1024;
-
     /// <summary>The shortest duration of a flush, microseconds.</summary>
     public int MinFlushUs { get; init; } = 100;
 
     /// <summary>The longest duration of a flush without disk faults, microseconds.</summary>
     public int MaxFlushUs { get; init; } = 1_000;
 
-    /// <summary>The maximum clock drift.</summary>
-    public int ClockDriftPermille { get; init; }
-
     /// <summary>How often a node reads its clock when nothing arrives, microseconds, like the loop of a real node. 0 for never.</summary>
     public int TickUs { get; init; } = 5_000;
 
-    /// <summary>The time that a node takes to start, microseconds.</summary>
-    public int StartUs { get; init; }
-
-    /// <summary>How long a session may be idle before it expires, milliseconds of log time.</summary>
-    public long SessionTtlMs { get; init; } = 60_000;
-
-    /// <summary>How many messages may wait for a busy node. It drops further ones, as a real node does.</summary>
-    public int MaxInboxMessages { get; init; } = int.MaxValue;
-
-    /// <summary>How many requests may wait for a busy node. It refuses further ones.</summary>
-    public int MaxInboxRequests { get; init; } = int.MaxValue;
+    /// <summary>Gives the nodes their start time, clock drift, session lifetime, snapshot pace and inbox limits.</summary>
+    public RunPlan Plan { get; init; } = DefaultPlan;
 
     /// <summary>Records the limits and rare branches that nodes reach; null if coverage is not needed.</summary>
     public Coverage? Coverage { get; init; }

@@ -24,7 +24,7 @@ internal sealed partial class SimulatedNode
             _replica = new RaftReplica(_cluster.Setup.ConfigOf(Id, (ulong)_prng.Next63()), _cluster.Setup.Hooks.Rules, _storage, this, Options());
             _cluster.Started(this);
         });
-        _busyUntilUs = _cursorUs + _cluster.Setup.StartUs;
+        _busyUntilUs = _cursorUs + _cluster.Setup.Plan.StartUs;
         Wake();
     }
 
@@ -58,7 +58,7 @@ internal sealed partial class SimulatedNode
     private ReplicaOptions Options() => new()
     {
         NowMs = () => NowMs,
-        SnapshotBytesPerBatch = _cluster.Setup.SnapshotBytesPerBatch,
+        SnapshotBytesPerBatch = _cluster.Setup.Plan.SnapshotBytesPerBatch,
         Observer = _cluster.Trace?.Beside(_watch!, this, () => _cursorUs * 1000) ?? _watch,
         Effects = _cluster.Setup.Hooks.Effects,
         Rules = _cluster.Setup.Hooks.ReplicaRules,

@@ -178,13 +178,13 @@ internal sealed partial class SimulatedNode : IOutbox
     {
         KvCall.Read read => new ClientRequest.Read(id, read.Key),
         KvCall.Write write => new ClientRequest.Write(id, write.Command),
-        KvCall.Open => new ClientRequest.Write(id, new Kv.LogCommand.OpenSession(_cluster.Setup.SessionTtlMs)),
+        KvCall.Open => new ClientRequest.Write(id, new Kv.LogCommand.OpenSession(_cluster.Setup.Plan.SessionTtlMs)),
         _ => throw new ArgumentException($"{call} cannot be converted to a request", nameof(call)),
     };
 
     private void Ask(ClientRequest request, Action<ClientAnswer?> answered)
     {
-        if (_inbox.Requests.Count >= _cluster.Setup.MaxInboxRequests)
+        if (_inbox.Requests.Count >= _cluster.Setup.Plan.MaxInboxRequests)
         {
             _cluster.Setup.Coverage?.Reach(CoverageGoal.InboxRequests);
             _cluster.Timeline.After(0, () => answered(new ClientAnswer.Refused("the node is overloaded")));

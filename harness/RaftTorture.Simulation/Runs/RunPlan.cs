@@ -124,17 +124,9 @@ public sealed record RunPlan
 
     internal bool IsFirstRevision => Revision == 1;
 
-    /// <summary>The seed first, then every setting.</summary>
+    /// <summary>The seed first, then the servers and each setting that differs from its default.</summary>
     public override string ToString() =>
-        $"seed {Seed}: {Nodes} nodes, {Spares} spares, pre-vote and check-quorum {PreVoteAndCheckQuorum}, no-op {NoOpOnElection}, reads {ReadMode}, "
-        + $"follower reads {FollowerReads}, {MaxEntriesPerAppend} entries per append, {MaxEntriesInFlight} in flight, "
-        + $"snapshot every {SnapshotThreshold}, {EntriesKept} kept, "
-        + $"chunks of {SnapshotChunkBytes}, segments of {SegmentBytes}, "
-        + $"{MaxBytesPerAppend} bytes per append, {MaxBytesInFlight} in flight, {MaxUncommittedBytes} uncommitted, "
-        + $"{SnapshotThresholdBytes} between snapshots, {SnapshotBytesPerBatch} of a snapshot per batch, sessions of {SessionTtlMs} ms, "
-        + $"an inbox of {MaxInboxMessages} messages and {MaxInboxRequests} requests, catches up under load {CatchesUpUnderLoad}, "
-        + $"fsync up to {MaxFlushUs} us, start {StartUs} us, drift {ClockDriftPermille} permille, "
-        + $"network {Climate}, {Clients}, disks lost up to {DisksToLose}, heals a quorum first {HealsQuorumFirst}, leaves the leader deaf {LeavesLeaderDeaf}, "
+        $"seed {Seed}: {string.Join("; ", RunNarrative.SettingsOf(this).Select(line => line.Trim()))}; "
         + $"{Faults.Length} faults in {FaultsForMs} ms"
         + (Operations is { } operations ? $", {operations.Length} listed operations" : "");
 

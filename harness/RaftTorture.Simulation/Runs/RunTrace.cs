@@ -84,7 +84,7 @@ public sealed class RunTrace
         var endNs = _lines.Max(line => line.AtNs);
         Add(endNs, "End", json =>
         {
-            json.WriteString("hash", run.Hash.ToString("x16"));
+            json.WriteHash("hash", run.Hash);
             json.WriteString("finding", run.Finding?.Signature.ToString());
             json.WriteString("words", run.Finding?.Sentence);
         });

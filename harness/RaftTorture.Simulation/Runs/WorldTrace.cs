@@ -1,6 +1,6 @@
-using System.Text.Json;
 using RaftTorture.Raft;
 using RaftTorture.Replica;
+using RaftTorture.Replica.Tracing;
 using RaftTorture.Simulation.Faults;
 using RaftTorture.Simulation.Networks;
 using RaftTorture.Simulation.Nodes;
@@ -41,8 +41,8 @@ internal sealed class WorldTrace(RunTrace trace, SimulatedCluster cluster)
     /// <summary>A message arrives. The sender's own line has the time when it was sent.</summary>
     public void Arrived(InFlightMessage message) => trace.Add(NowNs, "Arrived", json =>
     {
-        json.WriteString("from", NodeIdJson.Number(message.From));
-        json.WriteString("to", NodeIdJson.Number(message.To));
+        json.WriteNode("from", message.From);
+        json.WriteNode("to", message.To);
         json.WriteNumber("sent", message.DepartsUs * 1000);
     });
 
@@ -60,7 +60,7 @@ internal sealed class WorldTrace(RunTrace trace, SimulatedCluster cluster)
             json.WriteNodes("paused", paused.Select(node => node.Id));
             json.WriteStartArray("cut");
             foreach (var (from, to) in cut)
-                json.WriteNodes(null, [from, to]);
+                json.WriteNodes([from, to]);
             json.WriteEndArray();
         });
     }
@@ -76,7 +76,7 @@ internal sealed class WorldTrace(RunTrace trace, SimulatedCluster cluster)
 
     private void Told(string name, NodeId node, string what) => trace.Add(NowNs, name, json =>
     {
-        json.WriteString("node", NodeIdJson.Number(node));
+        json.WriteNode("node", node);
         json.WriteString("text", what);
     });
 
@@ -84,22 +84,4 @@ internal sealed class WorldTrace(RunTrace trace, SimulatedCluster cluster)
     [
         .. cluster.Nodes.SelectMany(from => cluster.Nodes.Select(to => (from.Id, to.Id))).Where(link => cluster.Network.IsCut(link.Item1, link.Item2)),
     ];
-}
-
-/// <summary>Writes nodes as real traces do: numbers in strings.</summary>
-internal static class NodeIdJson
-{
-    public static string Number(NodeId node) => node.Value.ToString();
-
-    /// <param name="name">The name of the field; null in an array.</param>
-    /// <param name="nodes">In the order of the output.</param>
-    public static void WriteNodes(this Utf8JsonWriter json, string? name, IEnumerable<NodeId> nodes)
-    {
-        if (name is not null)
-            json.WritePropertyName(name);
-        json.WriteStartArray();
-        foreach (var node in nodes)
-            json.WriteStringValue(Number(node));
-        json.WriteEndArray();
-    }
 }

@@ -7,6 +7,8 @@ namespace RaftTorture.Simulation.Traces;
 /// <summary>Checks the traces of a cluster's nodes against Raft's guarantees.</summary>
 public sealed class TraceCheck
 {
+    private const string SelfReported = "the nodes' own reports do not contradict it; only power cuts can verify what is on their disks";
+
     private readonly TraceNodeIds _names = new();
     private readonly TraceInvariants _invariants = new();
     private readonly Dictionary<string, (TracedNode Node, string Source)> _nodes = [];
@@ -44,7 +46,7 @@ public sealed class TraceCheck
             check.Take(line, isUncaused);
         foreach (var reader in readers)
             reader.Dispose();
-        check.Findings = [.. TraceCoverage.All.Select(check.Find)];
+        check.Findings = [.. Guarantee.All.Select(check.Find)];
         check.Notices =
         [
             .. readers.Where(reader => reader.HasIncompleteEnd)
@@ -90,19 +92,20 @@ public sealed class TraceCheck
         return known.Source == place.Source ? known.Node : throw new FormatException($"{name} already has a trace in {known.Source}");
     }
 
-    private GuaranteeResult Find(TraceCoverage rule)
+    private GuaranteeResult Find(Guarantee guarantee)
     {
-        var guarantee = Guarantee.All[rule.Number - 1];
-        var lines = rule.Events.Sum(name => _events.GetValueOrDefault(name));
-        var broken = guarantee.Invariants.Select(_invariants.Broken.GetValueOrDefault).FirstOrDefault(what => what is not null);
-        var missed = guarantee.Invariants.Select(_invariants.WhyStopped).FirstOrDefault(why => why is not null);
-        var (validity, why) = broken is not null ? (Validity.Invalid, broken)
-            : rule.Events.Length == 0 ? (Validity.Unknown, rule.Remark!)
-            : missed is not null ? (Validity.Unknown, missed)
-            : lines == 0 ? (Validity.Unknown, $"nothing to check: no {string.Join(" and no ", rule.Events)}")
-            : rule.IsSelfReported ? (Validity.Unknown, TraceCoverage.SelfReported)
-            : (Validity.Valid, rule.Remark ?? "");
-        return new GuaranteeResult(rule.Number, guarantee.Name, validity, lines, why, IsMissed: broken is null && rule.Events.Length > 0 && missed is not null);
+        var lines = guarantee.Events.Sum(name => _events.GetValueOrDefault(name));
+        if (guarantee.Invariants.Select(_invariants.Broken.GetValueOrDefault).OfType<string>().FirstOrDefault() is { } broken)
+            return Result(Validity.Invalid, broken);
+        if (guarantee.Events.Length == 0)
+            return Result(Validity.Unknown, guarantee.Remark!);
+        if (guarantee.Invariants.Select(_invariants.WhyStopped).OfType<string>().FirstOrDefault() is { } missed)
+            return Result(Validity.Unknown, missed) with { IsMissed = true };
+        if (lines == 0)
+            return Result(Validity.Unknown, $"nothing to check: no {string.Join(" and no ", guarantee.Events)}");
+        return guarantee.IsSelfReported ? Result(Validity.Unknown, SelfReported) : Result(Validity.Valid, guarantee.Remark ?? "");
+
+        GuaranteeResult Result(Validity validity, string why) => new(guarantee.Number, guarantee.Name, validity, lines, why, false);
     }
 }
 
@@ -112,43 +115,3 @@ public sealed class TraceCheck
 /// <param name="Why">Where and how it was violated, why it was not checked, or what the check does not cover; may be empty.</param>
 /// <param name="IsMissed">Whether traces could show this guarantee, but the given ones lack the necessary lines.</param>
 public sealed record GuaranteeResult(int Number, string Name, Validity Validity, long Lines, string Why, bool IsMissed);
-
-/// <summary>How traces can show one of Raft's guarantees.</summary>
-/// <param name="Events">The names of the events that are checked; none if no trace can show it.</param>
-/// <param name="Remark">What the check does not cover, or null.</param>
-/// <param name="IsSelfReported">
-/// Whether it depends on what nodes report about their disks. Such reports can show a violation, but cannot prove that there is none.
-/// </param>
-internal sealed record TraceCoverage(int Number, string[] Events, string? Remark = null, bool IsSelfReported = false)
-{
-    public const string SelfReported = "the nodes' own reports do not contradict it; only power cuts can verify what is on their disks";
-
-    public static readonly IReadOnlyList<TraceCoverage> All =
-    [
-        new(1, ["BecomeLeader", "SendAppendEntriesRequest"]),
-        new(2, ["SendRequestVoteResponse", "SendRequestVoteRequest"]),
-        new(3, ["Ready"], IsSelfReported: true),
-        new(4, ["Append"]),
-        new(5, ["Append"]),
-        new(6, ["BecomeLeader"]),
-        new(7, ["Applied"]),
-        new(8, ["Commit"], IsSelfReported: true),
-        new(9, ["Commit"]),
-        new(10, ["BecomeFollower", "BecomeCandidate", "Commit", "FollowerCommit"], "traces do not contain matchIndex"),
-        new(11, ["Append", "Applied", "Compact"], "traces do not contain matchIndex and nextIndex"),
-        new(12, ["FollowerCommit"]),
-        new(13, ["SendAppendEntriesResponse"], IsSelfReported: true),
-        new(14, ["SendAppendEntriesResponse"], IsSelfReported: true),
-        new(15, ["Truncate"]),
-        new(16, [], "traces do not contain the replies to clients"),
-        new(17, ["ReadAnswered"], "lease reads are not checked"),
-        new(18, [], "traces do not contain the true time, which leases depend on"),
-        new(19, ["BecomeLeader", "Commit"]),
-        new(20, ["ChangeConf"]),
-        new(21, [], "traces do not contain the session of a command"),
-        new(22, ["InitState"], IsSelfReported: true),
-        new(23, ["SnapshotInstalled", "InitState"]),
-        new(24, [], "traces do not show when all faults are over"),
-        new(25, ["Append"]),
-    ];
-}

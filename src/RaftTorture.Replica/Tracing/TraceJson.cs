@@ -5,25 +5,26 @@ using RaftTorture.Raft;
 namespace RaftTorture.Replica.Tracing;
 
 /// <summary>Writes single values as etcd raft does: node ids are numbers in strings, and "0" means none.</summary>
-internal static class TraceJson
+public static class TraceJson
 {
-    public static string Number(NodeId? node) => (node?.Value ?? 0).ToString();
-
-    public static void WriteNode(this Utf8JsonWriter json, string name, NodeId? node) => json.WriteString(name, Number(node));
+    public static void WriteNode(this Utf8JsonWriter json, string name, NodeId? node) => json.WriteString(name, $"{node?.Value ?? 0}");
 
     public static void WriteNodes(this Utf8JsonWriter json, IEnumerable<NodeId> nodes)
     {
         json.WriteStartArray();
         foreach (var node in nodes)
-            json.WriteStringValue(Number(node));
+            json.WriteStringValue($"{node.Value}");
         json.WriteEndArray();
     }
 
-    public static void WriteLearners(this Utf8JsonWriter json, Configuration configuration)
+    public static void WriteNodes(this Utf8JsonWriter json, string name, IEnumerable<NodeId> nodes)
     {
-        json.WritePropertyName("learners");
-        json.WriteNodes(configuration.Members.Where(member => !member.IsVoter).Select(member => member.Id));
+        json.WritePropertyName(name);
+        json.WriteNodes(nodes);
     }
+
+    public static void WriteLearners(this Utf8JsonWriter json, Configuration configuration) =>
+        json.WriteNodes("learners", configuration.Members.Where(member => !member.IsVoter).Select(member => member.Id));
 
     /// <summary>A string of 16 hexadecimal digits, because most JSON readers would round such a large number.</summary>
     public static void WriteHash(this Utf8JsonWriter json, string name, ulong hash) => json.WriteString(name, hash.ToString("x16"));

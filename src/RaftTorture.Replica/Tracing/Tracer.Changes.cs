@@ -160,8 +160,7 @@ internal static class ConfigurationJson
     public static void WriteResult(Utf8JsonWriter json, Configuration configuration)
     {
         Begin(json);
-        json.WritePropertyName("newconf");
-        json.WriteNodes(configuration.Voters);
+        json.WriteNodes("newconf", configuration.Voters);
         End(json);
     }
 

@@ -99,7 +99,7 @@ public sealed class GuidedSearchTests
     public void The_guided_search_finds_a_mutant_that_as_many_random_runs_miss()
     {
         const int MaxRuns = 150;
-        var hooks = RefusesVotesAfterPromotion.Mutant.Hooks;
+        var hooks = Mutant.Of<RefusesVotesAfterPromotion>().Hooks;
         var search = new GuidedSearch(1);
         var (played, isFound) = (0, false);
         while (!isFound && played < MaxRuns)

@@ -156,7 +156,7 @@ public sealed class InvariantTests
     [Test]
     public void Persist_before_send_catches_a_host_that_sends_before_it_fsyncs()
     {
-        var cluster = new ScriptedCluster(new ClusterOptions { Hooks = SendsBeforeItPersists.Mutant.Hooks });
+        var cluster = new ScriptedCluster(new ClusterOptions { Hooks = Mutant.Of<SendsBeforeItPersists>().Hooks });
         Assert.That(
             () => cluster.ElectLeader(),
             Throws.TypeOf<InvariantBrokenException>().With.Property(nameof(InvariantBrokenException.Invariant)).EqualTo(nameof(PersistBeforeSend)));

@@ -67,8 +67,9 @@ public sealed class MembershipInvariantTests
             ],
         };
         Assert.That(SimulatedRun.Of(plan).Finding, Is.Null);
-        Assert.That(SimulatedRun.Of(plan, PromotesAnybody.Mutant.Hooks).Finding?.Name, Is.EqualTo(nameof(PromotedHasCaughtUp)));
-        Assert.That(SimulatedRun.Of(plan with { Overlooked = [nameof(PromotedHasCaughtUp)] }, PromotesAnybody.Mutant.Hooks).Finding, Is.Null);
+        Assert.That(SimulatedRun.Of(plan, Mutant.Of<PromotesAnybody>().Hooks).Finding?.Name, Is.EqualTo(nameof(PromotedHasCaughtUp)));
+        Assert.That(SimulatedRun.Of(plan with { Overlooked = [nameof(PromotedHasCaughtUp)] }, Mutant.Of<PromotesAnybody>().Hooks).Finding,
+            Is.Null);
     }
 
     [Test]

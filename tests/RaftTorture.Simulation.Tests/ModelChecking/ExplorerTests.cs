@@ -32,7 +32,7 @@ public sealed class ExplorerTests
     [Test]
     public void A_counterexample_describes_each_step_and_its_state_changes()
     {
-        var found = Search(Tiny, VotesForEverybody.Mutant.Hooks).Found!;
+        var found = Search(Tiny, Mutant.Of<VotesForEverybody>().Hooks).Found!;
         Assert.That(found.What, Is.EqualTo("n1 and n3 both lead term 1"));
         Assert.That(found.Moves, Is.EqualTo(new[]
         {
@@ -54,12 +54,12 @@ public sealed class ExplorerTests
     {
         TestCaseData[] quickestFirst =
         [
-            Kill(CountsAnswers.Mutant, "votes", nameof(ElectionSafety), 4),
-            Kill(TruncatesOnOverlap.Mutant, "late", "Promise", 4),
-            Kill(ChangesTwoAtOnce.Mutant, "removals", nameof(LeaderCompleteness), 5),
-            Kill(CountsOldEntries.Mutant, "figure8", nameof(LeaderCompleteness), 6),
-            Kill(ConfirmsNewerReads.Mutant, "reads", nameof(FreshRead), 6),
-            Kill(ReconfiguresBeforeCommitting.Mutant, "erratum", nameof(LeaderCompleteness), 5),
+            Kill(Mutant.Of<CountsAnswers>(), "votes", nameof(ElectionSafety), 4),
+            Kill(Mutant.Of<TruncatesOnOverlap>(), "late", "Promise", 4),
+            Kill(Mutant.Of<ChangesTwoAtOnce>(), "removals", nameof(LeaderCompleteness), 5),
+            Kill(Mutant.Of<CountsOldEntries>(), "figure8", nameof(LeaderCompleteness), 6),
+            Kill(Mutant.Of<ConfirmsNewerReads>(), "reads", nameof(FreshRead), 6),
+            Kill(Mutant.Of<ReconfiguresBeforeCommitting>(), "erratum", nameof(LeaderCompleteness), 5),
         ];
         return quickestFirst.SlowAfter(3);
     }

@@ -17,18 +17,19 @@ internal static class ClientProofs
 
     public static IReadOnlyList<KillProof> All =>
     [
-        OfRun(ReadsItsClock.Mutant, nameof(StateMachineSafety), AServerIsAway),
-        OfRun(SkipsFailedEntries.Mutant, nameof(StateMachineSafety), Calm),
-        OfRun(ExpiresByItsClock.Mutant, nameof(StateMachineSafety), Calm),
-        OfRun(AnswersByIndex.Mutant, nameof(AcknowledgedIsApplied), LeadersAreCutOff),
-        OfRun(AnswersByIndex.Mutant, Linearizability, LeadersAreCutOff with { Overlooked = [nameof(AcknowledgedIsApplied)] }),
-        OfRun(RepeatsRetries.Mutant, nameof(ExactlyOnce), AnswersAreLost),
-        OfRun(RepeatsRetries.Mutant, Linearizability, AnswersAreLost with { Overlooked = [nameof(ExactlyOnce), nameof(CorrectAnswer)] }),
-        OfRun(RepeatsCas.Mutant, nameof(CorrectAnswer), AnswersAreLost),
-        OfRun(RepeatsCas.Mutant, Linearizability, AnswersAreLost with { Overlooked = [nameof(CorrectAnswer)] }),
-        OfRun(SkipsRollback.Mutant, nameof(CorrectAnswer), Calm with { Clients = new ClientSetup { Count = 1, StoreClients = 4 } }),
-        OfScript(HidesTooLong.Mutant, nameof(CorrectAnswer), new ClusterOptions { Nodes = 1 }, AnAppendToTheLongestValue),
-        OfScript(FailsPendingCommands.Mutant, nameof(RefusalIsFinal), 3, TheNextLeaderCommitsAPendingCommand),
+        OfRun(Mutant.Of<ReadsItsClock>(), nameof(StateMachineSafety), AServerIsAway),
+        OfRun(Mutant.Of<SkipsFailedEntries>(), nameof(StateMachineSafety), Calm),
+        OfRun(Mutant.Of<ExpiresByItsClock>(), nameof(StateMachineSafety), Calm),
+        OfRun(Mutant.Of<AnswersByIndex>(), nameof(AcknowledgedIsApplied), LeadersAreCutOff),
+        OfRun(Mutant.Of<AnswersByIndex>(), Linearizability, LeadersAreCutOff with { Overlooked = [nameof(AcknowledgedIsApplied)] }),
+        OfRun(Mutant.Of<RepeatsRetries>(), nameof(ExactlyOnce), AnswersAreLost),
+        OfRun(Mutant.Of<RepeatsRetries>(), Linearizability,
+            AnswersAreLost with { Overlooked = [nameof(ExactlyOnce), nameof(CorrectAnswer)] }),
+        OfRun(Mutant.Of<RepeatsCas>(), nameof(CorrectAnswer), AnswersAreLost),
+        OfRun(Mutant.Of<RepeatsCas>(), Linearizability, AnswersAreLost with { Overlooked = [nameof(CorrectAnswer)] }),
+        OfRun(Mutant.Of<SkipsRollback>(), nameof(CorrectAnswer), Calm with { Clients = new ClientSetup { Count = 1, StoreClients = 4 } }),
+        OfScript(Mutant.Of<HidesTooLong>(), nameof(CorrectAnswer), new ClusterOptions { Nodes = 1 }, AnAppendToTheLongestValue),
+        OfScript(Mutant.Of<FailsPendingCommands>(), nameof(RefusalIsFinal), 3, TheNextLeaderCommitsAPendingCommand),
     ];
 
     private static RunPlan Calm { get; } = new() { Seed = 1, FaultsForMs = 2_000 };

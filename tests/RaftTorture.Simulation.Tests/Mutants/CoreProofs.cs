@@ -15,9 +15,9 @@ internal static class CoreProofs
 {
     public static IReadOnlyList<KillProof> All =>
     [
-        OfCore(CountsItselfUnflushed.Mutant, nameof(CommittedIsDurable), AReplyArrivesBeforeTheFlush),
-        OfCore(WritesVoteBeforeTerm.Mutant, nameof(VoteOnce), ThePowerFailsBetweenTwoWrites),
-        OfCore(LooksAtLeaseFirst.Mutant, nameof(FreshRead), AProcessIsSuspendedBeforeItReads),
+        OfCore(Mutant.Of<CountsItselfUnflushed>(), nameof(CommittedIsDurable), AReplyArrivesBeforeTheFlush),
+        OfCore(Mutant.Of<WritesVoteBeforeTerm>(), nameof(VoteOnce), ThePowerFailsBetweenTwoWrites),
+        OfCore(Mutant.Of<LooksAtLeaseFirst>(), nameof(FreshRead), AProcessIsSuspendedBeforeItReads),
     ];
 
     private static void AReplyArrivesBeforeTheFlush(ReplicaHooks hooks)

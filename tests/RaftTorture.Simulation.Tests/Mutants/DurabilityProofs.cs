@@ -15,14 +15,15 @@ internal static class DurabilityProofs
 
     public static IReadOnlyList<KillProof> All =>
     [
-        OfRun(NeverFlushes.Mutant, nameof(PersistBeforeSend), Calm),
-        OfRun(NeverFlushes.Mutant, nameof(HonestAck), Calm with { Overlooked = [nameof(PersistBeforeSend)] }),
-        OfRun(NeverFlushes.Mutant, nameof(CommittedIsDurable), Calm with { Overlooked = [nameof(PersistBeforeSend), nameof(HonestAck)] }),
-        OfRun(IgnoresFlushErrors.Mutant, nameof(PersistBeforeSend), EveryDiskFailsOnce),
-        OfRun(SendsBeforeItPersists.Mutant, nameof(PersistBeforeSend), Calm),
-        OfRun(RenamesUnflushedSnapshot.Mutant, "CorruptSnapshotException", ThePowerFailsAfterASnapshot),
-        OfRun(TrustsWipedDisks.Mutant, nameof(LeaderCompleteness), AWipedVoterAndALaggard),
-        OfRun(CountsOldDiskVotes.Mutant, nameof(LeaderAppendOnly), LateVotesForALostDisk),
+        OfRun(Mutant.Of<NeverFlushes>(), nameof(PersistBeforeSend), Calm),
+        OfRun(Mutant.Of<NeverFlushes>(), nameof(HonestAck), Calm with { Overlooked = [nameof(PersistBeforeSend)] }),
+        OfRun(Mutant.Of<NeverFlushes>(), nameof(CommittedIsDurable),
+            Calm with { Overlooked = [nameof(PersistBeforeSend), nameof(HonestAck)] }),
+        OfRun(Mutant.Of<IgnoresFlushErrors>(), nameof(PersistBeforeSend), EveryDiskFailsOnce),
+        OfRun(Mutant.Of<SendsBeforeItPersists>(), nameof(PersistBeforeSend), Calm),
+        OfRun(Mutant.Of<RenamesUnflushedSnapshot>(), "CorruptSnapshotException", ThePowerFailsAfterASnapshot),
+        OfRun(Mutant.Of<TrustsWipedDisks>(), nameof(LeaderCompleteness), AWipedVoterAndALaggard),
+        OfRun(Mutant.Of<CountsOldDiskVotes>(), nameof(LeaderAppendOnly), LateVotesForALostDisk),
     ];
 
     private static RunPlan EveryDiskFailsOnce { get; } = new[] { N1, N2, N3 }

@@ -1,3 +1,5 @@
+using System.Reflection;
+using RaftTorture.Raft;
 using RaftTorture.Replica;
 
 namespace RaftTorture.Simulation.Tests.Mutants;
@@ -26,8 +28,10 @@ public sealed class KillProofTests
     [Test]
     public void Every_mutant_is_in_the_catalog_with_a_unique_id()
     {
-        var written = typeof(Mutant).Assembly.GetTypes().Select(type => type.GetField("Mutant")?.GetValue(null)).OfType<Mutant>();
-        Assert.That(MutantCatalog.All, Is.EquivalentTo(written));
+        Type[] bases = [typeof(RaftRules), typeof(ReplicaRules), typeof(IHooksMutant)];
+        var written = typeof(Mutant).Assembly.GetTypes().Where(type => !type.IsAbstract && bases.Any(type.IsAssignableTo));
+        var ids = written.Select(type => type.GetCustomAttribute<Mutant>()?.Id ?? $"{type.Name} is not marked");
+        Assert.That(MutantCatalog.All.Select(mutant => mutant.Id), Is.EquivalentTo(ids));
         Assert.That(MutantCatalog.All.Select(mutant => mutant.Id), Is.Unique);
     }
 

@@ -13,12 +13,13 @@ internal static class LeaseProofs
 {
     public static IReadOnlyList<KillProof> All =>
     [
-        OfScript(VotesDespiteLeader.Mutant, nameof(LeaseDisjoint), Leases, AnotherCampaignsUnderALease),
-        OfScript(VotesDespiteLeader.Mutant, nameof(FreshRead), Leases with { Overlooked = [nameof(LeaseDisjoint)] }, AnotherCampaignsUnderALease),
-        OfScript(LeasesFromAnswer.Mutant, nameof(FreshRead), Leases, AnswersComeWhenTheLeaseIsOver),
-        OfScript(KeepsLeaseAfterHandover.Mutant, nameof(FreshRead), Leases, AReadAfterALeadershipTransfer),
-        OfRun(TrustsWallClock.Mutant, nameof(LeaseDisjoint), MostlyReads),
-        OfScript(ForgetsLeaseAtRestart.Mutant, nameof(LeaseDisjoint), Leases, AVoterRestartsUnderALease),
+        OfScript(Mutant.Of<VotesDespiteLeader>(), nameof(LeaseDisjoint), Leases, AnotherCampaignsUnderALease),
+        OfScript(Mutant.Of<VotesDespiteLeader>(), nameof(FreshRead), Leases with { Overlooked = [nameof(LeaseDisjoint)] },
+            AnotherCampaignsUnderALease),
+        OfScript(Mutant.Of<LeasesFromAnswer>(), nameof(FreshRead), Leases, AnswersComeWhenTheLeaseIsOver),
+        OfScript(Mutant.Of<KeepsLeaseAfterHandover>(), nameof(FreshRead), Leases, AReadAfterALeadershipTransfer),
+        OfRun(Mutant.Of<TrustsWallClock>(), nameof(LeaseDisjoint), MostlyReads),
+        OfScript(Mutant.Of<ForgetsLeaseAtRestart>(), nameof(LeaseDisjoint), Leases, AVoterRestartsUnderALease),
     ];
 
     private static ClusterOptions Leases { get; } = new() { TimersRun = false, Configure = config => config with { ReadMode = ReadMode.Lease } };

@@ -14,17 +14,19 @@ internal static class LivenessProofs
 {
     public static IReadOnlyList<KillProof> All =>
     [
-        OfScript(EntersPreVotes.Mutant, NoProgress, new ClusterOptions(), cluster => cluster.ElectLeader()),
-        OfScript(StaysCandidate.Mutant, NoProgress, 3, ACandidateHearsTheLeaderOfItsTerm),
-        OfScript(NeverVariesTimeouts.Mutant, NoProgress, new ClusterOptions { Nodes = 4 }, cluster => cluster.ElectLeader()),
-        OfScript(IsPutOffByAnybody.Mutant, NoProgress, 3, ALaggardCampaignsAgainAndAgain),
-        OfScript(CampaignsRightAfterVoting.Mutant, NoProgress, ClusterOptions.AsInTheFigures(3) with { Seed = 3 }, AVoterWhoseTimeoutIsNearlyOver),
-        OfScript(LeadsUnheard.Mutant, NoProgress, new ClusterOptions(), ALeaderThatHearsNobody),
-        OfScript(TakesPreVotesForLeaders.Mutant, NoProgress, new ClusterOptions(), cluster => cluster.ElectLeader()),
-        OfScript(LeaksWindow.Mutant, NoProgress, AWindowOfTwo, MoreWritesThanTheWindowHolds),
-        OfScript(RefusesFirstEntry.Mutant, NoProgress, OneUncommittedByte, ANewLeaderInheritsAnEntry),
-        OfRun(LeaksUncommittedBytes.Mutant, nameof(BacklogDrains), Busy),
-        OfRun(DropsPendingReads.Mutant, nameof(RequestsAreAnswered), Busy.With(500, new Fault.Isolate(FaultTarget.Leader, ForMs: 500))),
+        OfScript(Mutant.Of<EntersPreVotes>(), NoProgress, new ClusterOptions(), cluster => cluster.ElectLeader()),
+        OfScript(Mutant.Of<StaysCandidate>(), NoProgress, 3, ACandidateHearsTheLeaderOfItsTerm),
+        OfScript(Mutant.Of<NeverVariesTimeouts>(), NoProgress, new ClusterOptions { Nodes = 4 }, cluster => cluster.ElectLeader()),
+        OfScript(Mutant.Of<IsPutOffByAnybody>(), NoProgress, 3, ALaggardCampaignsAgainAndAgain),
+        OfScript(Mutant.Of<CampaignsRightAfterVoting>(), NoProgress, ClusterOptions.AsInTheFigures(3) with { Seed = 3 },
+            AVoterWhoseTimeoutIsNearlyOver),
+        OfScript(Mutant.Of<LeadsUnheard>(), NoProgress, new ClusterOptions(), ALeaderThatHearsNobody),
+        OfScript(Mutant.Of<TakesPreVotesForLeaders>(), NoProgress, new ClusterOptions(), cluster => cluster.ElectLeader()),
+        OfScript(Mutant.Of<LeaksWindow>(), NoProgress, AWindowOfTwo, MoreWritesThanTheWindowHolds),
+        OfScript(Mutant.Of<RefusesFirstEntry>(), NoProgress, OneUncommittedByte, ANewLeaderInheritsAnEntry),
+        OfRun(Mutant.Of<LeaksUncommittedBytes>(), nameof(BacklogDrains), Busy),
+        OfRun(Mutant.Of<DropsPendingReads>(), nameof(RequestsAreAnswered),
+            Busy.With(500, new Fault.Isolate(FaultTarget.Leader, ForMs: 500))),
     ];
 
     private static ClusterOptions AWindowOfTwo { get; } = new() { Configure = config => config with { MaxEntriesPerAppend = 1, MaxEntriesInFlight = 2 } };

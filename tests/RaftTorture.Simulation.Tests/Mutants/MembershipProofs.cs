@@ -11,21 +11,21 @@ internal static class MembershipProofs
 {
     public static IReadOnlyList<KillProof> All =>
     [
-        OfScript(ReconfiguresBeforeCommitting.Mutant, nameof(OneChangeAtATime), FourAndASpare, TwoLeadersChangeTheSameMembers),
+        OfScript(Mutant.Of<ReconfiguresBeforeCommitting>(), nameof(OneChangeAtATime), FourAndASpare, TwoLeadersChangeTheSameMembers),
         OfScript(
-            ReconfiguresBeforeCommitting.Mutant,
+            Mutant.Of<ReconfiguresBeforeCommitting>(),
             nameof(LeaderCompleteness),
             FourAndASpare with { Overlooked = [nameof(OneChangeAtATime)] },
             TwoLeadersChangeTheSameMembers),
         OfScript(
-            ReconfiguresBeforeCommitting.Mutant,
+            Mutant.Of<ReconfiguresBeforeCommitting>(),
             nameof(ConfigurationOverlap),
             FourAndASpare with { Overlooked = [nameof(OneChangeAtATime), nameof(LeaderCompleteness)] },
             TwoLeadersChangeTheSameMembers),
-        OfScript(ChangesTwoAtOnce.Mutant, nameof(OneChangeAtATime), 5, TwoRemovalsInARow),
-        OfScript(KeepsTruncatedConfiguration.Mutant, nameof(SnapshotEquivalence), 5, ARemovalIsTruncated),
-        OfScript(RefusesVotesAfterPromotion.Mutant, NoProgress, ThreeAndASpare, TheLeaderDiesRightAfterAPromotion),
-        OfScript(PromotesAnybody.Mutant, NoProgress, SmallAppendsAndASpare, ALearnerThatLagsIsPromotedAndAVoterFails),
+        OfScript(Mutant.Of<ChangesTwoAtOnce>(), nameof(OneChangeAtATime), 5, TwoRemovalsInARow),
+        OfScript(Mutant.Of<KeepsTruncatedConfiguration>(), nameof(SnapshotEquivalence), 5, ARemovalIsTruncated),
+        OfScript(Mutant.Of<RefusesVotesAfterPromotion>(), NoProgress, ThreeAndASpare, TheLeaderDiesRightAfterAPromotion),
+        OfScript(Mutant.Of<PromotesAnybody>(), NoProgress, SmallAppendsAndASpare, ALearnerThatLagsIsPromotedAndAVoterFails),
     ];
 
     private static ClusterOptions FourAndASpare { get; } = ClusterOptions.AsInTheFigures(4) with { Spares = 1 };

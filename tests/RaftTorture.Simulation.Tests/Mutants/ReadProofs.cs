@@ -11,12 +11,12 @@ internal static class ReadProofs
 {
     public static IReadOnlyList<KillProof> All =>
     [
-        OfScript(ReadsWithoutAsking.Mutant, nameof(FreshRead), 3, AReadAtALeaderThatIsCutOff),
-        OfScript(ReadsBeforeCommitting.Mutant, nameof(FreshRead), 3, AReadAtALeaderThatKnowsOfNoCommit),
-        OfScript(ConfirmsNewerReads.Mutant, nameof(FreshRead), 3, AnOldAnswerComesAfterANewRead),
-        OfScript(ReadsAsFollower.Mutant, nameof(FreshRead), 3, AReadAtAFollowerThatLags),
-        OfScript(ReadsWithoutLeader.Mutant, nameof(FreshRead), 3, AReadAtAServerThatHasJustStarted),
-        OfScript(ReadsBelowQuorum.Mutant, nameof(FreshRead), 5, AReadAtALeaderThatIsCutOffWithAnother),
+        OfScript(Mutant.Of<ReadsWithoutAsking>(), nameof(FreshRead), 3, AReadAtALeaderThatIsCutOff),
+        OfScript(Mutant.Of<ReadsBeforeCommitting>(), nameof(FreshRead), 3, AReadAtALeaderThatKnowsOfNoCommit),
+        OfScript(Mutant.Of<ConfirmsNewerReads>(), nameof(FreshRead), 3, AnOldAnswerComesAfterANewRead),
+        OfScript(Mutant.Of<ReadsAsFollower>(), nameof(FreshRead), 3, AReadAtAFollowerThatLags),
+        OfScript(Mutant.Of<ReadsWithoutLeader>(), nameof(FreshRead), 3, AReadAtAServerThatHasJustStarted),
+        OfScript(Mutant.Of<ReadsBelowQuorum>(), nameof(FreshRead), 5, AReadAtALeaderThatIsCutOffWithAnother),
     ];
 
     private static void AReadAtALeaderThatIsCutOff(ScriptedCluster cluster)

@@ -20,10 +20,13 @@ public sealed class PerformanceTests
         ("messages a second without load", setup => setup with { Configure = config => setup.Configure(config) with { HeartbeatMs = 60 } }),
         ("flushes a write", setup => setup with { Hooks = new ReplicaHooks { WrapDisk = disk => new FlushOverrideDisk(disk, FlushTwice) } }),
         ("ms without writes when the leader is killed", setup => setup with { Configure = config => SlowElections(setup.Configure(config)) }),
-        ("ms without writes when the leader is killed while a node lacks entries", setup => setup with { Hooks = IsPutOffByAnybody.Mutant.Hooks }),
-        ("ms without writes when the leader is killed right after a promotion", setup => setup with { Hooks = RefusesVotesAfterPromotion.Mutant.Hooks }),
-        ("writes in the second after a follower is killed, when a learner that lags was to be promoted", setup => setup with { Hooks = PromotesAnybody.Mutant.Hooks }),
-        ("ms without writes when the leader is killed", setup => setup with { Hooks = NeverVariesTimeouts.Mutant.Hooks }),
+        ("ms without writes when the leader is killed while a node lacks entries",
+            setup => setup with { Hooks = Mutant.Of<IsPutOffByAnybody>().Hooks }),
+        ("ms without writes when the leader is killed right after a promotion",
+            setup => setup with { Hooks = Mutant.Of<RefusesVotesAfterPromotion>().Hooks }),
+        ("writes in the second after a follower is killed, when a learner that lags was to be promoted",
+            setup => setup with { Hooks = Mutant.Of<PromotesAnybody>().Hooks }),
+        ("ms without writes when the leader is killed", setup => setup with { Hooks = Mutant.Of<NeverVariesTimeouts>().Hooks }),
     ];
 
     [Test]

@@ -33,11 +33,11 @@ public sealed class CoverageTests
 
     [Test]
     public void A_liveness_finding_names_the_follower_and_what_it_waits_for() => Assert.That(
-        SimulatedRun.Of(SnapshotProofs.ALongTransferUnderLoad, OvertakesTransfers.Mutant.Hooks).Problem,
+        SimulatedRun.Of(SnapshotProofs.ALongTransferUnderLoad, Mutant.Of<OvertakesTransfers>().Hooks).Problem,
         Does.Match(@"does not catch up while clients write.*: n3 has applied \d+ of \d+ entries and waits for a snapshot from n[12]"));
 
     [Test]
     public void A_liveness_finding_without_a_leader_says_what_each_node_waits_for() => Assert.That(
-        SimulatedRun.Of(new RunPlan { Seed = 1, FaultsForMs = 0 }, EntersPreVotes.Mutant.Hooks).Problem,
+        SimulatedRun.Of(new RunPlan { Seed = 1, FaultsForMs = 0 }, Mutant.Of<EntersPreVotes>().Hooks).Problem,
         Does.Match("no node leads: n1 waits for .*, n2 waits for .*, n3 waits for "));
 }

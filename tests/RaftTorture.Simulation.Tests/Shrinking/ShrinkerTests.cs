@@ -12,7 +12,7 @@ public sealed class ShrinkerTests
     [Test]
     public void A_finding_that_needs_no_fault_is_shrunk_to_a_run_without_faults()
     {
-        var (found, shrunk) = ShrunkRunOf(SendsBeforeItPersists.Mutant);
+        var (found, shrunk) = ShrunkRunOf(Mutant.Of<SendsBeforeItPersists>());
         Assert.That(shrunk.Finding!.Signature, Is.EqualTo(found.Finding!.Signature));
         Assert.That(RunSize.Of(found).Servers, Is.GreaterThan(2), "or there was nothing to leave out");
         Assert.That(RunSize.Of(shrunk), Is.EqualTo(new RunSize(Faults: 0, Operations: 0, Servers: 2)));
@@ -22,20 +22,21 @@ public sealed class ShrinkerTests
     [Test, Slow]
     public void Every_remaining_fault_and_operation_is_needed()
     {
-        var (_, shrunk) = ShrunkRunOf(ReadsWithoutAsking.Mutant);
+        var (_, shrunk) = ShrunkRunOf(Mutant.Of<ReadsWithoutAsking>());
         var plan = shrunk.Plan;
         var smaller = plan.Faults.Select(fault => plan with { Faults = plan.Faults.Remove(fault) })
             .Concat(plan.Operations!.Value.Select(operation => plan with { Operations = plan.Operations.Value.Remove(operation) }));
         Assert.That(RunSize.Of(shrunk).Faults, Is.InRange(1, 10), "or nothing is shown");
-        var findings = smaller.Select(each => SimulatedRun.Of(each, ReadsWithoutAsking.Mutant.Hooks).Finding?.Signature);
+        var findings = smaller.Select(each => SimulatedRun.Of(each, Mutant.Of<ReadsWithoutAsking>().Hooks).Finding?.Signature);
         Assert.That(findings, Has.None.EqualTo(shrunk.Finding!.Signature));
     }
 
     [Test]
     public void Shrinking_that_runs_out_of_time_returns_a_run_with_the_same_finding()
     {
-        var (found, left) = (FirstFindingOf(ReadsWithoutAsking.Mutant), 20);
-        var shrunk = Shrinker.Shrink(found, ReadsWithoutAsking.Mutant.Hooks, (count, holds) => InTurn(Math.Min(count, left), i => left-- > 0 && holds(i)));
+        var (found, left) = (FirstFindingOf(Mutant.Of<ReadsWithoutAsking>()), 20);
+        var shrunk = Shrinker.Shrink(found, Mutant.Of<ReadsWithoutAsking>().Hooks,
+            (count, holds) => InTurn(Math.Min(count, left), i => left-- > 0 && holds(i)));
         Assert.That(shrunk.Finding!.Signature, Is.EqualTo(found.Finding!.Signature));
     }
 
