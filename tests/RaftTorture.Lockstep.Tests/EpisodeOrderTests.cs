@@ -130,14 +130,22 @@ internal sealed class EpisodeOrderTests
     [Test]
     public void A_search_begins_with_faults_that_no_earlier_one_has_tried()
     {
-        var first = Pairs(tried: []);
+        var activities = Activity.Select(["catch-up"]).ToList();
+        var earlier = new EpisodeSearch(activities, seed: 1);
+        var first = Pairs(earlier);
+        var trend = earlier.Tallies.ToDictionary(tally => tally.Activity.Id, tally => new ActivityMemory
+        {
+            Ages = tally.Classes.Where(each => each.Start.HasDefaultData)
+                .Where(each => each.Instances.Any(fault => first.Contains($"{tally.Activity}: {fault}")))
+                .ToDictionary(each => each.Key, _ => 1),
+        });
 
-        Assert.That(Pairs(tried: []), Is.Not.Empty.And.EqualTo(first));
-        Assert.That(Pairs(tried: first), Is.Not.Empty.And.None.AnyOf(first));
+        Assert.That(Pairs(new(activities, seed: 1)), Is.Not.Empty.And.EqualTo(first));
+        Assert.That(Pairs(new(activities, seed: 1, first, trend)), Is.Not.Empty.And.None.AnyOf(first));
 
-        static string[] Pairs(string[] tried) =>
+        static string[] Pairs(EpisodeSearch search) =>
         [
-            .. from each in Give("catch-up", 30, tried)
+            .. from each in Give(search, 30)
                where each is { HasTargets: true, Start.HasDefaultData: true }
                select $"{each.Activity}: {each.Faults[0]}",
         ];
@@ -190,12 +198,15 @@ internal sealed class EpisodeOrderTests
         return trial.Outcomes.Single();
     }
 
+    private static List<Episode> Give(string activity, int episodes, string? slow = null) =>
+        Give(new EpisodeSearch(Activity.Select([activity]), seed: 1), episodes, slow);
+
     /// <summary>
     /// Lists the episodes of a search in which every fault takes effect. Only the episodes without faults are really run.
     /// </summary>
-    private static List<Episode> Give(string activity, int episodes, string[]? tried = null, string? slow = null)
+    private static List<Episode> Give(EpisodeSearch search, int episodes, string? slow = null)
     {
-        var (search, given) = (new EpisodeSearch(Activity.Select([activity]), seed: 1, tried), new List<Episode>());
+        var given = new List<Episode>();
         var c = RunEpisodes(Operated, "install-snapshot/behind second=rejoin: transfer at message 1").Trial.Conductor;
         while (given.Count < episodes && search.Next() is { } batch)
         {

@@ -119,15 +119,18 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     /// Creates the episode that counts the steps. Clients may keep an activity from ending, so the third attempt has none.
     /// </summary>
     /// <param name="lastFault">A fault to inject when the activity is complete, in the first attempt only; null for none.</param>
-    public Episode CreateCounting(FuzzFault? lastFault = null) =>
-        new(activity, lastFault is null || _countings + Failures > 0 ? [] : [new(lastFault, StepId.End)])
+    public Episode CreateCounting(FuzzFault? lastFault = null)
+    {
+        var attempt = _countings + Failures;
+        var start = attempt < 2 ? StartingState.WithClients(activity) : StartingState.Default;
+        if (activity.TestsScale && !NeedsSmallSteps)
         {
-            CountsSteps = true,
-            Start = activity.TestsScale && !NeedsSmallSteps
-                ? StartingState.Default.With(StartingState.Step, $"{Uptime.SearchStepSeconds}")
-                    .With(StartingState.Failures, $"{RepeatedFailures.SearchCount}").For(activity)
-                : _countings + Failures < 2 ? StartingState.WithClients(activity) : StartingState.Default,
-        };
+            start = StartingState.Default.With(StartingState.Step, $"{Uptime.SearchStepSeconds}")
+                .With(StartingState.Failures, $"{RepeatedFailures.SearchCount}").For(activity);
+        }
+
+        return new(activity, lastFault is null || attempt > 0 ? [] : [new(lastFault, StepId.End)]) { CountsSteps = true, Start = start };
+    }
 
     /// <summary>Takes over what is known before the first episode. A test of scale that has not passed must run again.</summary>
     public void Remember(ActivityMemory memory)
@@ -301,14 +304,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
                where same.Any(each => each.Kind.MinNodes <= activity.MinNodes)
                select new CoverageClass(same.Key.Fault, same.Key.Step, start, [.. same]),
         ];
-
-        // The trends of earlier versions have only the faults that were tried, without their starting states.
-        var hasOnlyFaults = _memory is { Ages.Count: 0, Classes.Count: 0 };
         foreach (var each in Classes)
-        {
-            var wasTried = hasOnlyFaults && each.Start.HasDefaultData && each.Instances.Any(WasTried);
-            each.Age = wasTried ? 1 : _memory.Ages.GetValueOrDefault(each.Key);
-            each.Restore(_memory.Classes.GetValueOrDefault(each.Key));
-        }
+            each.Restore(_memory);
     }
 }

@@ -38,7 +38,7 @@ internal sealed class CoverageClass(string fault, string step, StartingState sta
     public bool IsCovered { get; set; }
 
     /// <summary>How many validations ago it was covered; 0 if no earlier one has covered it.</summary>
-    public int Age { get; set; }
+    public int Age { get; private set; }
 
     /// <summary>Its <see cref="Turns"/>, and one more if the last validation has covered it.</summary>
     public int RecentTurns => Turns + (Age == 1 ? 1 : 0);
@@ -65,9 +65,11 @@ internal sealed class CoverageClass(string fault, string step, StartingState sta
         return FuzzFault.All.FirstOrDefault(fault => fault.Name == name)?.Class ?? name;
     }
 
-    /// <summary>Continues from the state that it had when the search was interrupted.</summary>
-    public void Restore(ClassState state)
+    /// <summary>Takes over its age, and the state that it had if the search was interrupted.</summary>
+    public void Restore(ActivityMemory memory)
     {
+        Age = memory.Ages.GetValueOrDefault(Key);
+        var state = memory.Classes.GetValueOrDefault(Key);
         (IsCovered, Misses) = (state == ClassState.Covered, state == ClassState.NotTriggered ? MaxMisses : 0);
         Turns = IsCovered ? 1 : Misses;
     }
