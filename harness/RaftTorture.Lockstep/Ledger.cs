@@ -40,7 +40,7 @@ public sealed class Ledger
 
     public IEnumerable<TestResult> this[string subject] => _bySubject[subject];
 
-    public IEnumerable<TrialOutcome.Failed> Failures => Entries.Select(entry => entry.Outcome).OfType<TrialOutcome.Failed>();
+    public IEnumerable<TrialOutcome.Failed> Failures => OutcomesOf<TrialOutcome.Failed>();
 
     /// <summary>The inconclusive trials that have not passed or failed since.</summary>
     public IEnumerable<TestResult> Inconclusive => _bySubject.SelectMany(same => InconclusiveOf(same.Key));
@@ -53,17 +53,18 @@ public sealed class Ledger
 
     /// <summary>The subjects with an inconclusive trial, and the rules and activities that are not decided.</summary>
     /// <param name="requiresPrerequisites">Whether subjects that lack a prerequisite count as undecided.</param>
-    public IEnumerable<string> OpenSubjects(bool requiresPrerequisites = false) => _bySubject.Select(same => same.Key).Where(subject =>
-        InconclusiveOf(subject).Any()
-            || (subject != WholeMethod && !IsDecided(subject) && (requiresPrerequisites || !LacksPrerequisite(subject))));
+    public IEnumerable<string> OpenSubjects(bool requiresPrerequisites = false) =>
+        from subject in _bySubject.Select(same => same.Key)
+        let isRequired = subject != WholeMethod && (requiresPrerequisites || !LacksPrerequisite(subject))
+        where InconclusiveOf(subject).Any() || (isRequired && !IsDecided(subject))
+        select subject;
 
     /// <summary>For each check that was abandoned and never ran to its end, the first waiver that abandoned it.</summary>
-    public IEnumerable<TrialOutcome.Skipped> AbandonedChecks => Entries.Select(entry => entry.Outcome).OfType<TrialOutcome.Skipped>()
+    public IEnumerable<TrialOutcome.Skipped> AbandonedChecks => OutcomesOf<TrialOutcome.Skipped>()
         .Where(skipped => skipped.AbandonedCheck is { } check && !HasCompleted(check)).DistinctBy(skipped => skipped.AbandonedCheck);
 
     /// <summary>The first warning of each check.</summary>
-    public IEnumerable<TrialOutcome.Warned> Warnings =>
-        Entries.Select(entry => entry.Outcome).OfType<TrialOutcome.Warned>().DistinctBy(warning => warning.Check);
+    public IEnumerable<TrialOutcome.Warned> Warnings => OutcomesOf<TrialOutcome.Warned>().DistinctBy(warning => warning.Check);
 
     /// <summary>Says why an entry of <see cref="AbandonedChecks"/> makes the verdict unknown.</summary>
     public static string Describe(TrialOutcome.Skipped abandoned) =>
@@ -80,9 +81,12 @@ public sealed class Ledger
     }
 
     /// <summary>Whether a check has run to its end, and no permanent waiver has abandoned it.</summary>
-    public bool HasCompleted(string check) => Entries.Any(entry => entry.Outcome is TrialOutcome.Checked done && done.Check == check)
-        && !Entries.Any(entry => entry.Outcome is TrialOutcome.Skipped skipped && skipped.AbandonedCheck == check
-            && Waivers.All.Any(waiver => waiver.IsPermanent && waiver.Id == skipped.Waiver));
+    public bool HasCompleted(string check)
+    {
+        var waivers = OutcomesOf<TrialOutcome.Skipped>().Where(skipped => skipped.AbandonedCheck == check).Select(each => each.Waiver);
+        var isGivenUp = waivers.Any(id => Waivers.All.Any(waiver => waiver.IsPermanent && waiver.Id == id));
+        return !isGivenUp && OutcomesOf<TrialOutcome.Checked>().Any(done => done.Check == check);
+    }
 
     /// <summary>Whether a subject has passed, or has a failure that decides it. A rule must pass in each of its cases.</summary>
     public bool IsDecided(string subject)
@@ -111,6 +115,8 @@ public sealed class Ledger
         select (same.Key, same.Sum());
 
     public bool LacksPrerequisite(string subject) => _bySubject[subject].Any(entry => entry.Outcome is TrialOutcome.MissingPrerequisite);
+
+    private IEnumerable<T> OutcomesOf<T>() => Entries.Select(entry => entry.Outcome).OfType<T>();
 }
 
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "is")]

@@ -54,10 +54,12 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
     public abstract string? WhyUntestable();
 
     /// <summary>Explains why the trial is inconclusive. Returns null if it passed, failed, or ended before its scenario.</summary>
-    public string? WhyInconclusive(TrialEnd end) =>
-        _isFirstStartDisturbed && !Conductor.IsCalibrated && end is { WhyStopped: null, Verdict.Validity: Validity.Unknown }
-            ? end.Verdict.Summary
-        : Conductor.HasBegunScenario ? RuleOutcome.WhyInconclusive(end.Verdict, Result, isCutShort: end.WhyStopped is not null) : null;
+    public string? WhyInconclusive(TrialEnd end)
+    {
+        if (_isFirstStartDisturbed && !Conductor.IsCalibrated && end is { WhyStopped: null, Verdict.Validity: Validity.Unknown })
+            return end.Verdict.Summary;
+        return Conductor.HasBegunScenario ? RuleOutcome.WhyInconclusive(end.Verdict, Result, isCutShort: end.WhyStopped is not null) : null;
+    }
 
     /// <summary>Ends the trial without starting a node, because a prerequisite is missing.</summary>
     public Verdict Skip(string prerequisite) => (Result = TrialResult.Untestable(prerequisite)).ToVerdict();

@@ -114,9 +114,10 @@ internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
             return new(id, symptom.Harm, part);
 
         // Episodes use broader ids, because one bug shows in several ways and the trigger tells bugs apart.
+        if (part.Checker == RuleOutcome.Elections)
+            return new(TwoLeaders, symptom.Harm, part);
         var isWrongData = (part.Checker == "linearizable" || symptom == DigestCheck.Divergence) && id != "failed-write-applied";
-        var broadId = part.Checker == RuleOutcome.Elections ? TwoLeaders : isWrongData ? WrongData : id;
-        return new(broadId, symptom.Harm, part);
+        return new(isWrongData ? WrongData : id, symptom.Harm, part);
     }
 
     private static string InKebabCase(Enum value) => JsonNamingPolicy.KebabCaseLower.ConvertName($"{value}");

@@ -20,8 +20,9 @@ internal sealed class KnownBugTests
             from line in File.ReadLines(PathOf($"../../docs/findings/{page}"))
             where line.StartsWith('#')
             select $"{page}#{Regex.Replace(line.TrimStart('#', ' ').ToLowerInvariant(), "[^a-z0-9 -]", "").Replace(' ', '-')}";
+        var rows = File.ReadLines(PathOf("../../harness/RaftTorture.Lockstep/Fuzz/known-bugs.tsv")).Where(row => row is [not '#', ..]);
 
-        Assert.That(KnownBugTest.Bugs.Select(bug => bug.Source).Except(anchors), Is.Empty);
+        Assert.That(rows.Select(row => row.Split('\t')[2]), Is.Not.Empty.And.All.Matches<string>(anchors.Contains));
         Assert.That(KnownBugTest.All.Where(test => test.Fault?.Suits(test.Activity) is false).Select(test => test.Id), Is.Empty);
     }
 

@@ -21,12 +21,10 @@ internal static class ClientServiceCheck
     {
         var leader = ClusterActions.LeaderAmong(c.All) ?? c.Stabilize();
         var (writes, reads) = (Send(c.Others(leader), isWrite: true), Send(c.All, isWrite: false));
-        return !leader.Leads ? new() : new()
-        {
-            FollowerWrite = writes.Min(write => Rate(write, leader)),
-            FollowerRead = reads.Where(read => read.Node != leader.Name).Min(read => Rate(read, leader)),
-            LeaderRead = Rate(reads.Single(read => read.Node == leader.Name), leader),
-        };
+        return !leader.Leads ? new() : new(
+            FollowerWrite: writes.Min(write => Rate(write, leader)),
+            FollowerRead: reads.Where(read => read.Node != leader.Name).Min(read => Rate(read, leader)),
+            LeaderRead: Rate(reads.Single(read => read.Node == leader.Name), leader));
 
         Request[] Send(Member[] nodes, bool isWrite) =>
             Ask(c, nodes, isWrite, () => c.Elapse(c.All, (double)c.Profile.TickNs / c.Profile.ElectionNs));
@@ -109,14 +107,8 @@ internal static class ClientServiceCheck
 }
 
 /// <summary>How the nodes of a healthy cluster respond to clients.</summary>
-internal sealed record ClientResponses
-{
-    public ClientResponse FollowerWrite { get; init; }
-
-    public ClientResponse FollowerRead { get; init; }
-
-    public ClientResponse LeaderRead { get; init; }
-}
+internal sealed record ClientResponses(
+    ClientResponse FollowerWrite = default, ClientResponse FollowerRead = default, ClientResponse LeaderRead = default);
 
 /// <summary>The responses to a request, from the worst to the best.</summary>
 internal enum ClientResponse

@@ -146,5 +146,10 @@ internal sealed record CheckDefinition(string Id, string Question, params Sympto
     public Func<Conductor, IClusterCheck>? Create { get; init; }
 
     /// <summary>Whether it fails only if the target file lists it under <c>fail-on</c>. Otherwise it warns, or is abandoned.</summary>
-    public bool NeedsFailOn { get; init; }
+    public bool NeedsFailOn { get; private init; }
+
+    /// <summary>Defines a check that <see cref="NeedsFailOn"/>. Its one symptom has the id of the check.</summary>
+    public static CheckDefinition Optional(
+        string id, string question, string title, Harm harm = Harm.Stall, string part = LivenessVerdict.Name) =>
+        new(id, question, new Symptom(id, title, harm, part, StoredText: id) { NamesCause = harm == Harm.Stall }) { NeedsFailOn = true };
 }

@@ -4,13 +4,9 @@ namespace RaftTorture.Lockstep;
 /// <remarks>A NAT or a firewall that forgets a connection causes this. Only a timeout ends it, and Raft does not require one.</remarks>
 internal sealed class DeadConnectionCheck(Conductor c) : IClusterCheck
 {
-    public static readonly CheckDefinition Definition = new(
+    public static readonly CheckDefinition Definition = CheckDefinition.Optional(
         "dead-connection", "whether nodes replace a connection that has gone silent",
-        stallTitle: "A follower stayed behind until its silent connection was closed")
-    {
-        Create = c => new DeadConnectionCheck(c),
-        NeedsFailOn = true,
-    };
+        "A follower stayed behind until its silent connection was closed") with { Create = c => new DeadConnectionCheck(c) };
 
     private string? _stuck;
 

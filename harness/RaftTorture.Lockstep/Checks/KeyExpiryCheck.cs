@@ -12,12 +12,8 @@ namespace RaftTorture.Lockstep;
 /// </remarks>
 internal sealed class KeyExpiryCheck(Conductor c)
 {
-    public static readonly CheckDefinition Definition = new(
-        "expired-keys", "whether keys outlast a long uptime",
-        new Symptom("expired-keys", "Keys vanish as the cluster ages", Harm.WrongData, RuleOutcome.Replicas, "expired-keys"))
-    {
-        NeedsFailOn = true,
-    };
+    public static readonly CheckDefinition Definition = CheckDefinition.Optional(
+        "expired-keys", "whether keys outlast a long uptime", "Keys vanish as the cluster ages", Harm.WrongData, RuleOutcome.Replicas);
 
     /// <summary>A key this close to its TTL may expire during the final checks.</summary>
     private const long MarginSeconds = 600;

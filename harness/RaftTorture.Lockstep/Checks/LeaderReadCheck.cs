@@ -31,26 +31,34 @@ internal static class LeaderReadCheck
             readers.Where(node => values.Count == keys.Length && answers.GetValueOrDefault(node)?.SequenceEqual(values) is false);
         foreach (var (index, node) in readers.Concat(outdated).Index())
         {
-            var isElected = electsOne && index == 1;
-            var agrees = !isElected && values.Count == keys.Length && c.Cluster.ReadLocally(node.Name, keys)?.SequenceEqual(values) is true;
-            var gap = agrees ? null
-                : c.TryMakeLeader(node, mayTransfer: !isElected) ? ReadSettled(c, node, keys, values)
-                : $"{node} did not become the leader";
-            if (gap is null)
+            if (ReadFrom(node, isElected: electsOne && index == 1) is not { } gap)
+            {
                 answers[node] = [.. values];
-            if (gap is not null && index >= readers.Length)
+                if (node != readers[0])
+                    c.Checks.Complete(Definition);
+                continue;
+            }
+
+            if (index >= readers.Length)
                 firstGap = c.WhyInconclusive ??= $"{node} and a later leader returned different values, and then {gap}";
-            else if (gap is not null && c.Profile.NonLeaders.Contains(node.Name) && c.WhyInconclusive is null)
+            else if (c.Profile.NonLeaders.Contains(node.Name) && c.WhyInconclusive is null)
                 c.Checks.Waive(Waivers.NeverLeads, node.Name);
-            else if (gap is not null && areDigestsEnough && index > 0)
+            else if (areDigestsEnough && index > 0)
                 c.Checks.Waive(Waivers.NotElected);
-            else if (gap is not null)
+            else
                 firstGap ??= gap;
-            else if (node != readers[0])
-                c.Checks.Complete(Definition);
         }
 
         return firstGap;
+
+        string? ReadFrom(Member node, bool isElected)
+        {
+            var mayReadLocally = !isElected && values.Count == keys.Length;
+            if (mayReadLocally && c.Cluster.ReadLocally(node.Name, keys)?.SequenceEqual(values) is true)
+                return null;
+            var leads = c.TryMakeLeader(node, mayTransfer: !isElected);
+            return leads ? ReadSettled(c, node, keys, values) : $"{node} did not become the leader";
+        }
     }
 
     /// <summary>

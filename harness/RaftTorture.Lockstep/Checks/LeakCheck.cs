@@ -11,12 +11,9 @@ namespace RaftTorture.Lockstep;
 /// </remarks>
 internal sealed class LeakCheck(Conductor c)
 {
-    public static readonly CheckDefinition Definition = new(
-        "leak", "whether the nodes leak files, threads or memory",
-        new Symptom("leak", "A node leaks files, threads or memory", Harm.Other, ResourcesVerdict.Name, "leak"))
-    {
-        NeedsFailOn = true,
-    };
+    public static readonly CheckDefinition Definition = CheckDefinition.Optional(
+        "leak", "whether the nodes leak files, threads or memory", "A node leaks files, threads or memory",
+        Harm.Other, ResourcesVerdict.Name);
 
     /// <summary>With fewer samples, the growth of a healthy node is mostly its warm-up.</summary>
     public const int MinSamples = 24;

@@ -35,18 +35,24 @@ internal static class MemberListCheck
 
     private static string? AwaitAgreement(Conductor c, Member[] nodes)
     {
-        var difference = Difference();
-        for (var attempt = 1; difference is not null && attempt <= 2 * SystemProfile.LongestTimeout; attempt++, difference = Difference())
+        var difference = Difference(c, nodes);
+        for (var attempt = 1; difference is not null && attempt <= 2 * SystemProfile.LongestTimeout; attempt++)
+        {
             c.Elapse(nodes, elections: 1);
-        return difference;
+            difference = Difference(c, nodes);
+        }
 
-        string? Difference() => nodes.Select(node => (Node: node, List: c.Cluster.AskMembers(node.Name)))
-            .Where(each => each.List is not null)
-            .GroupBy(each => each.List!.Applied, each => (each.Node, Text: $"{each.List}"))
-            .Where(same => same.DistinctBy(each => each.Text).Count() > 1)
-            .Select(same => $"the members differ {(same.Key is { } index ? $"at index {index}" : "after a write on all these nodes")}: "
-                + string.Join(", ", same.Select(each => $"{each.Node} lists {each.Text}")))
-            .FirstOrDefault();
+        return difference;
+    }
+
+    private static string? Difference(Conductor c, Member[] nodes)
+    {
+        var lists = nodes.Select(node => (Node: node, List: c.Cluster.AskMembers(node.Name))).Where(each => each.List is not null);
+        var byIndex = lists.GroupBy(each => each.List!.Applied);
+        if (byIndex.FirstOrDefault(same => same.DistinctBy(each => $"{each.List}").Count() > 1) is not { } differing)
+            return null;
+        var when = differing.Key is { } index ? $"at index {index}" : "after a write on all these nodes";
+        return $"the members differ {when}: {string.Join(", ", differing.Select(each => $"{each.Node} lists {each.List}"))}";
     }
 
     /// <summary>Finds the leader, and the voters that complete a smallest majority for two writes. The second carries the commit.</summary>

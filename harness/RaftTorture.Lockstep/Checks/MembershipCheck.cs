@@ -15,7 +15,7 @@ internal sealed class MembershipCheck(Conductor c, MembershipChanges changes)
         foreach (var each in changes.Open.Where(each => each.Stage == Stage.Removing).ToList())
             changes.TryAdvance(each);
         AwaitAgreedVoters();
-        var leader = ClusterActions.LeaderAmong(changes.ActiveNodes) ?? changes.AwaitWrite();
+        var leader = changes.Leader ?? changes.AwaitWrite();
         if (c.Cluster.AskMembers(leader.Name) is not { } list)
             return;
         Member[] voters = [.. list.Voters.Select(c.Named)];
@@ -90,7 +90,7 @@ internal sealed class MembershipCheck(Conductor c, MembershipChanges changes)
         for (var waited = 0; waited < 4 * LongestTimeout && !AreAgreed(); waited++)
             c.Elapse(changes.ActiveNodes, elections: 1);
 
-        bool AreAgreed() => ClusterActions.LeaderAmong(changes.ActiveNodes) is { } leader
+        bool AreAgreed() => changes.Leader is { } leader
             && (c.Cluster.AskMembers(leader.Name) is not { } list
                 || list.Voters.All(voter => c.Cluster.AskMembers(voter)?.Voters.SequenceEqual(list.Voters) is not false));
     }

@@ -8,11 +8,8 @@ namespace RaftTorture.Lockstep;
 /// <remarks>The limit must pass in real time too, because the nodes may depend on a timer that the harness does not control.</remarks>
 internal sealed class StallCheck(Conductor c)
 {
-    public static readonly CheckDefinition Definition = new(
-        "slow-recovery", "whether the cluster recovers within the liveness limit", stallTitle: "The cluster was slow to recover")
-    {
-        NeedsFailOn = true,
-    };
+    public static readonly CheckDefinition Definition = CheckDefinition.Optional(
+        "slow-recovery", "whether the cluster recovers within the liveness limit", "The cluster was slow to recover");
 
     /// <summary>The pause between ticks while only the limit in real time remains. It leaves the CPU to other trials.</summary>
     private const long SleepNs = 100 * SystemProfile.MsNs;

@@ -7,12 +7,9 @@ namespace RaftTorture.Lockstep;
 /// <summary>Compares the bytes that a node receives during a catch-up with the size of the state.</summary>
 internal sealed class TransferWasteCheck(Conductor c, Member node, long stateBytes)
 {
-    public static readonly CheckDefinition Definition = new(
-        "wasted-transfer", "whether a catch-up sends little more than the state",
-        new Symptom("wasted-transfer", "A catch-up sends the state many times", Harm.Other, ResourcesVerdict.Name, "wasted-transfer"))
-    {
-        NeedsFailOn = true,
-    };
+    public static readonly CheckDefinition Definition = CheckDefinition.Optional(
+        "wasted-transfer", "whether a catch-up sends little more than the state", "A catch-up sends the state many times",
+        Harm.Other, ResourcesVerdict.Name);
 
     /// <summary>A text encoding may double the size of the state, and one repetition may double that again.</summary>
     private const int MaxCopies = 5;

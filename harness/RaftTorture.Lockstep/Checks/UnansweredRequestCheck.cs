@@ -6,13 +6,9 @@ namespace RaftTorture.Lockstep;
 /// </remarks>
 internal sealed class UnansweredRequestCheck(Conductor c) : IClusterCheck
 {
-    public static readonly CheckDefinition Definition = new(
+    public static readonly CheckDefinition Definition = CheckDefinition.Optional(
         "unanswered-request", "whether every request gets an answer",
-        stallTitle: "A node never answered a request, although it had caught up")
-    {
-        Create = c => new UnansweredRequestCheck(c),
-        NeedsFailOn = true,
-    };
+        "A node never answered a request, although it had caught up") with { Create = c => new UnansweredRequestCheck(c) };
 
     public void Observe(ClusterEvent clusterEvent)
     {

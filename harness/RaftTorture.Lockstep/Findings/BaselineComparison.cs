@@ -48,7 +48,9 @@ internal sealed class BaselineComparison
     public ImmutableArray<Episode> Begin()
     {
         IsRunning = true;
-        return _running = IsOnBaseline ? _onBaseline : IsReproducing ? _reproduction!.BeginAttempt() : Test.ParseEpisodes();
+        if (IsReproducing)
+            return _running = _reproduction!.BeginAttempt();
+        return _running = IsOnBaseline ? _onBaseline : Test.ParseEpisodes();
     }
 
     /// <summary>Ends a trial that has shown nothing, because the search is over.</summary>
@@ -79,8 +81,10 @@ internal sealed class BaselineComparison
         if (IsOnBaseline && last is { WhyNot: not null } && _onBaseline[^1].AtNearest(last.Steps) is { } moved)
             _onBaseline = [.. _onBaseline[..^1], moved];
         var failed = (same is null ? failures : [same]).Select(each => new TrialOutcome.Failed(each.Symptom, each.Observed.Harm));
-        var whyNoPass = failures.Count > 0 ? null : last is null ? "its cluster did not work" : last.WhyNot;
-        var results = TestResult.OfReplays(Test, passes: last is { WhyNot: null } && failures.Count == 0 ? 1 : 0, failed, whyNoPass);
+        var whyNoPass = last is null ? "its cluster did not work" : last.WhyNot;
+        var results = failures.Count > 0
+            ? TestResult.OfReplays(Test, passes: 0, failed, whyNoPass: null)
+            : TestResult.OfReplays(Test, passes: whyNoPass is null ? 1 : 0, failures: [], whyNoPass);
         return [.. results.Select(result => result with { Build = _build })];
     }
 }

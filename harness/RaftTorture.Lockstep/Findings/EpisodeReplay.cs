@@ -10,7 +10,7 @@ internal sealed class EpisodeReplay
     private const int MaxMisses = 4;
 
     private readonly StepSearch _steps;
-    private readonly List<(FailureShrinker Finding, bool IsMoved)> _failures = [];
+    private readonly List<FailureShrinker> _failures = [];
     private readonly int _wanted;
     private ImmutableArray<Episode> _episodes;
     private int _passed, _missed, _running;
@@ -37,7 +37,7 @@ internal sealed class EpisodeReplay
     /// <summary>The number of episodes that must pass to show that the findings are fixed.</summary>
     public int Cost => (_wanted + _steps.Waiting) * _episodes.Length;
 
-    private bool HasFailed => _failures.Exists(each => !each.IsMoved || Known.Any(known => IsSame(known, each.Finding.First)));
+    private bool HasFailed => _failures.Count > 0;
 
     /// <summary>Whether a failure has the symptom of a known finding.</summary>
     public static bool IsSame(Reproducer known, EpisodeFailure failure) => Replays.IsSameFailure(known.Id, failure.Symptom);
@@ -46,7 +46,8 @@ internal sealed class EpisodeReplay
     public bool WantsTrial(bool mayRepeat)
     {
         var wanted = mayRepeat || Known.Any(each => each.IsSaved) ? _wanted : 1;
-        return !HasFailed && (_steps.Waiting > 0 || (_missed < MaxMisses + _passed && _passed + _running < wanted));
+        var wantsPass = _missed < MaxMisses + _passed && _passed + _running < wanted;
+        return !HasFailed && (_steps.Waiting > 0 || wantsPass);
     }
 
     /// <returns>The episodes to run, and their test if they belong to the <see cref="StepSearch"/>.</returns>
@@ -69,7 +70,7 @@ internal sealed class EpisodeReplay
 
         // A survey lacks a fault of the reproducer, so its failure is another bug, whatever the symptom.
         if (moved is not { IsSurvey: true })
-            _failures.AddRange(failures.Select(finding => (finding, isMoved)));
+            _failures.AddRange(failures.Where(finding => !isMoved || Known.Any(known => IsSame(known, finding.First))));
         _whyNoPowerCut ??= PowerCutCheck.WhyMissed(outcomes.SelectMany(outcome => outcome.CheckOutcomes));
         if (failures.Count > 0)
             return;
@@ -89,8 +90,7 @@ internal sealed class EpisodeReplay
     /// <summary>Returns what the replays have shown. Passes show a fix only when the other possible steps have been tried too.</summary>
     public IEnumerable<TestResult> Results(Triage triage)
     {
-        var failures = _failures.Where(each => !each.IsMoved || Known.Any(known => IsSame(known, each.Finding.First)))
-            .Select(each => each.Finding)
+        var failures = _failures
             .Select(finding => new TrialOutcome.Failed(triage.DoubtAbout(finding) ?? triage.IdOf(finding), finding.First.Observed.Harm));
         var whyIncomplete = _passed > 0 && !HasFailed ? _steps.WhyIncomplete : null;
         var whyNot = (Known[0].NeedsPowerCut ? _whyNoPowerCut : null) ?? whyIncomplete;

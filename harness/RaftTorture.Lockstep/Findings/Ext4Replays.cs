@@ -11,8 +11,8 @@ internal sealed class Ext4Replays
 
     private int _attempts;
 
-    /// <summary>Null until a replay has reached its power cut.</summary>
-    public Ext4Result? Result { get; private set; }
+    /// <summary>Counts the replays that have reached their power cut; null until one has.</summary>
+    public FailureRate? Result { get; private set; }
 
     public bool IsWanted => Result is not { Failed: > 0 } && _attempts < MaxAttempts;
 
@@ -24,6 +24,3 @@ internal sealed class Ext4Replays
             Result = new((Result?.Failed ?? 0) + (failed ? 1 : 0), (Result?.Runs ?? 0) + 1);
     }
 }
-
-/// <summary>How many replays with ext4's default options have reached their power cut, and how many of those failed.</summary>
-public sealed record Ext4Result(int Failed, int Runs);

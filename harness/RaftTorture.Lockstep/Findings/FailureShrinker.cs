@@ -102,7 +102,7 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
         [
             .. from single in Classes.Each()
                let weaker = Without(single)
-               where IsReproduced && weaker is not null && passes.ContainsKey(KeyOf(weaker.Episodes))
+               where IsReproduced && weaker is not null && HasPassed(weaker)
                select new PassingTest(single, string.Join("; ", weaker.Episodes)),
         ],
         WithExt4Defaults = _ext4.Result,
@@ -125,7 +125,7 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
     {
         if (IsRunning || IsDone)
             return;
-        if (known.Where(IsExplainedBy).Select(trigger => (TriggerClass?)trigger).FirstOrDefault() is { } explanation)
+        if (known.Where(IsExplainedBy).Take(1).ToList() is [var explanation])
         {
             AssignTo(new(explanation, IsTested: true));
             return;
@@ -157,9 +157,9 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
     /// <param name="last">The outcome of the attempt's last episode; null if the attempt failed in any way, or ended earlier.</param>
     public void EndAttempt(EpisodeFailure? same, EpisodeOutcome? last)
     {
+        IsRunning = false;
         if (WantsExt4Defaults)
         {
-            IsRunning = false;
             _ext4.Add(same is not null ? true : last is { WhyNot: null } ? false : null);
             return;
         }
@@ -167,7 +167,7 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
         var (episodes, change) = _next!;
         var key = KeyOf(same?.Episodes ?? episodes);
         var (runs, failures) = _attempts.GetValueOrDefault(key);
-        (_attempts[key], IsRunning) = ((runs + 1, failures + (same is null ? 0 : 1)), false);
+        _attempts[key] = (runs + 1, failures + (same is null ? 0 : 1));
         if (same is not null)
         {
             (Failure, IsReproduced) = (same, true);
@@ -189,7 +189,9 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
 
     private int RunsOf(ImmutableArray<Episode> episodes) => _attempts.GetValueOrDefault(KeyOf(episodes)).Runs;
 
-    private bool IsUntried(Candidate each) => RunsOf(each.Episodes) == 0 && !passes.ContainsKey(KeyOf(each.Episodes));
+    private bool HasPassed(Candidate each) => passes.ContainsKey(KeyOf(each.Episodes));
+
+    private bool IsUntried(Candidate each) => RunsOf(each.Episodes) == 0 && !HasPassed(each);
 
     private Candidate? Without(TriggerClass single) =>
         EpisodeTriggers.Without(Reproducer, single) is { } weaker ? Create(weaker, $"{single}") : null;
@@ -201,9 +203,8 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
     private bool CanTestWithout(TriggerClass known) => known > TriggerClass.LogCatchUp && Classes.HasFlag(known);
 
     /// <summary>Whether the failure has exactly a known trigger, or passes without the classes of that trigger.</summary>
-    private bool IsExplainedBy(TriggerClass known) => known == Classes
-        || (CanTestWithout(known) && TestsOf(known).ToList() is var tests
-            && !tests.Exists(IsUntried) && tests.Exists(each => passes.ContainsKey(KeyOf(each.Episodes))));
+    private bool IsExplainedBy(TriggerClass known) =>
+        known == Classes || (CanTestWithout(known) && !TestsOf(known).Any(IsUntried) && TestsOf(known).Any(HasPassed));
 
     /// <summary>
     /// Returns the tests that each lack one class of a known trigger. If the failure has a stronger form of a class, that is weakened
@@ -221,10 +222,11 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
     private IEnumerable<Candidate> Reproductions()
     {
         var all = Failure.Episodes;
+        var runsAlone = all.Length == 1 ? Repeats : 2;
         for (var length = 1; length < 2 * all.Length; length *= 2)
         {
             var last = all[^Math.Min(length, all.Length)..];
-            if (RunsOf(last) < (all.Length == 1 ? Repeats : length == 1 ? 2 : 1))
+            if (RunsOf(last) < (length == 1 ? runsAlone : 1))
                 yield return new(last, "");
             foreach (var single in SingleFaults(last).Where(each => length == 1 && IsUntried(each)))
                 yield return single;

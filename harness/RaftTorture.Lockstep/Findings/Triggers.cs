@@ -42,7 +42,7 @@ public sealed record TriggerEvidence(TriggerClass Classes, bool IsTested)
 
     /// <summary>How often the test failed on disks with ext4's default mount options; null if it was not replayed with them.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public Ext4Result? WithExt4Defaults { get; init; }
+    public FailureRate? WithExt4Defaults { get; init; }
 }
 
 /// <param name="Test">The episodes, or a description of the rule's scenario.</param>

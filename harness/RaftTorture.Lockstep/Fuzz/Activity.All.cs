@@ -44,21 +44,9 @@ public sealed partial record Activity
                 (SnapshotInstall, $"catch-up/behind values={LogActivities.LargeValueBytes}"), (LargeWrites, "install-snapshot/behind"),
             ],
         },
-        new("take-snapshot", "follower", Snapshot | PowerCut, "A follower takes a snapshot, compacts its log, and restarts.")
-        {
-            Script = run => LogActivities.TakeSnapshot(run, run.Second, earlier: 0),
-            Command = Commands.Snapshot, EndsWithRestart = true,
-        },
-        new("take-snapshot", "leader", Snapshot | PowerCut, "The leader takes a snapshot, compacts its log, and restarts.")
-        {
-            Script = run => LogActivities.TakeSnapshot(run, run.Leader, earlier: 0),
-            Command = Commands.Snapshot, EndsWithRestart = true,
-        },
-        new("take-snapshot", "again", Snapshot | PowerCut, "A follower takes its third snapshot of a term, and restarts.")
-        {
-            Script = run => LogActivities.TakeSnapshot(run, run.Second, earlier: 2),
-            Command = Commands.Snapshot, EndsWithRestart = true,
-        },
+        OfSnapshot("follower", "A follower takes a snapshot, compacts its log, and restarts.", run => run.Second, earlier: 0),
+        OfSnapshot("leader", "The leader takes a snapshot, compacts its log, and restarts.", run => run.Leader, earlier: 0),
+        OfSnapshot("again", "A follower takes its third snapshot of a term, and restarts.", run => run.Second, earlier: 2),
         new("catch-up", "behind", LogCatchUp, "A follower catches up on a few entries.")
         {
             Script = run => LogActivities.CatchUp(run, Chains.Count), Kind = CatchUp, Settings = OfCatchUp,
@@ -73,21 +61,12 @@ public sealed partial record Activity
             Kind = CatchUp, Settings = OfCatchUp | Tail, HasConflict = true,
             Boundaries = (start, _) => [start.With("values", "12000").With(StartingState.TailValues, "12000")],
         },
-        new("recovery", "first-start", TriggerClass.None, "A member of the initial cluster starts for the first time.")
-        {
-            Script = RecoveryActivities.FirstStart,
-            Kind = Recovery, Prerequisites = Tracer, EndsWithRestart = true, Settings = ActivitySettings.None, IsFirstStart = true,
-        },
-        new("recovery", "torn", TornWrite, "A follower restarts after a torn write, and receives that entry again.")
-        {
-            Script = run => RecoveryActivities.Recover(run, PowerTail.Head),
-            Kind = Recovery, Prerequisites = Tracer, EndsWithRestart = true, Settings = Basic,
-        },
-        new("recovery", "killed", Restart, "A follower is killed before an fsync, restarts, and acknowledges that entry.")
-        {
-            Script = run => RecoveryActivities.Recover(run, tail: null),
-            Kind = Recovery, Prerequisites = Tracer, EndsWithRestart = true, Settings = Basic,
-        },
+        OfRecovery("first-start", TriggerClass.None, "A member of the initial cluster starts for the first time.",
+            RecoveryActivities.FirstStart) with { Settings = ActivitySettings.None, IsFirstStart = true },
+        OfRecovery("torn", TornWrite, "A follower restarts after a torn write, and receives that entry again.",
+            run => RecoveryActivities.Recover(run, PowerTail.Head)),
+        OfRecovery("killed", Restart, "A follower is killed before an fsync, restarts, and acknowledges that entry.",
+            run => RecoveryActivities.Recover(run, tail: null)),
         new("transfer", "equal", LeadershipTransfer, "The leader transfers leadership while a read and a write are pending.")
         {
             Script = run => LeaderActivities.Transfer(run, isBehind: false), Command = Commands.Transfer,
@@ -139,56 +118,26 @@ public sealed partial record Activity
         {
             Script = ClientActivities.ReadAtNewLeader, Prerequisites = FreshReads, Settings = WithoutLag,
         },
-        new("members", "remove", MembershipChange, "A follower is removed.")
+        OfMembers("remove", "A follower is removed.", run => MembershipActivities.Remove(run, run.Third)),
+        OfMembers("leader-removes", "A follower is removed, with faults injected at the leader's steps.",
+            run => MembershipActivities.Remove(run, run.Third, watchesLeader: true)),
+        OfMembers("remove-leader", "The leader is removed.", run => MembershipActivities.Remove(run, run.Leader)),
+        OfMembers("via-follower", "A follower is asked to remove the other one. If that fails, the leader is asked.",
+            run => MembershipActivities.Remove(run, run.Third, via: run.Second)),
+        OfMembers("leader-via-follower", "A follower is asked to remove the leader.",
+            run => MembershipActivities.Remove(run, run.Leader, via: run.Second)),
+        OfMembers("deposed", "A deposed leader rolls back an unreplicated removal.", MembershipActivities.LoseRemoval) with
         {
-            Script = run => MembershipActivities.Remove(run, run.Third), Command = Commands.Remove,
-        },
-        new("members", "leader-removes", MembershipChange, "A follower is removed, with faults injected at the leader's steps.")
-        {
-            Script = run => MembershipActivities.Remove(run, run.Third, watchesLeader: true), Command = Commands.Remove,
-        },
-        new("members", "remove-leader", MembershipChange, "The leader is removed.")
-        {
-            Script = run => MembershipActivities.Remove(run, run.Leader), Command = Commands.Remove,
-        },
-        new("members", "via-follower", MembershipChange, "A follower is asked to remove the other one. If that fails, the leader is asked.")
-        {
-            Script = run => MembershipActivities.Remove(run, run.Third, via: run.Second), Command = Commands.Remove,
-        },
-        new("members", "leader-via-follower", MembershipChange, "A follower is asked to remove the leader.")
-        {
-            Script = run => MembershipActivities.Remove(run, run.Leader, via: run.Second), Command = Commands.Remove,
-        },
-        new("members", "deposed", MembershipChange | LogConflict, "A deposed leader rolls back an unreplicated removal.")
-        {
-            Script = MembershipActivities.LoseRemoval,
-            Command = Commands.Remove, Settings = Usual | Tail, HasConflict = true,
+            Trigger = MembershipChange | LogConflict, Settings = Usual | Tail, HasConflict = true,
             Simpler = [(LogConflict, "members/remove")],
         },
-        new("members", "join", MembershipChange, "A node joins with an empty disk.")
-        {
-            Script = MembershipActivities.Join, Command = Commands.Remove,
-        },
-        new("members", "promote", MembershipChange, "A learner is promoted.")
-        {
-            Script = MembershipActivities.Promote, Command = Commands.Remove,
-        },
-        new("members", "shrink", MembershipChange, "One of two voters is removed.")
-        {
-            Script = MembershipActivities.Shrink, Command = Commands.Remove, Prerequisites = OneVoter,
-        },
-        new("members", "grow", MembershipChange, "A node joins a single-node cluster.")
-        {
-            Script = MembershipActivities.Grow, Command = Commands.Remove, Prerequisites = OneVoter,
-        },
-        new("members", "remove-fourth", MembershipChange, "One of four nodes is removed.")
-        {
-            Script = run => MembershipActivities.Remove(run, run.Third), Command = Commands.Remove, MinNodes = 4,
-        },
-        new("members", "join-fourth", MembershipChange, "A fourth node joins with an empty disk.")
-        {
-            Script = MembershipActivities.Join, Command = Commands.Remove, MinNodes = 4,
-        },
+        OfMembers("join", "A node joins with an empty disk.", MembershipActivities.Join),
+        OfMembers("promote", "A learner is promoted.", MembershipActivities.Promote),
+        OfMembers("shrink", "One of two voters is removed.", MembershipActivities.Shrink) with { Prerequisites = OneVoter },
+        OfMembers("grow", "A node joins a single-node cluster.", MembershipActivities.Grow) with { Prerequisites = OneVoter },
+        OfMembers("remove-fourth", "One of four nodes is removed.",
+            run => MembershipActivities.Remove(run, run.Third)) with { MinNodes = 4 },
+        OfMembers("join-fourth", "A fourth node joins with an empty disk.", MembershipActivities.Join) with { MinNodes = 4 },
         new("walk", "three", TriggerClass.None, "A random fault sequence runs on three nodes.")
         {
             Script = Walk.Run, Kind = RandomFaults, Settings = WithoutClients,
@@ -197,23 +146,12 @@ public sealed partial record Activity
         {
             Script = Walk.Run, Kind = RandomFaults, Settings = WithoutClients, MinNodes = 4,
         },
-        new("uptime", "idle", LongUptime | PowerCut, "An idle cluster ages by a day.")
-        {
-            Script = run => new Uptime(run).AgeIdle(), Kind = Scale, Prerequisites = Tracer, Settings = Basic | Step,
-        },
-        new("uptime", "follower-down", LongUptime | PowerCut, "A cluster ages by a day while a follower is down.")
-        {
-            Script = run => new Uptime(run).AgeWithoutFollower(),
-            Kind = Scale, Prerequisites = Tracer, Settings = Basic | Step | Failures,
-        },
-        new("uptime", "overflow", LongUptime | PowerCut, "A cluster ages by 51 days.")
-        {
-            Script = run => new Uptime(run).PassOverflows(), Kind = Scale, Prerequisites = Tracer, Settings = Basic,
-        },
-        new("uptime", "elections", LeaderChange, "The leader changes many times.")
-        {
-            Script = run => new Uptime(run).RepeatElections(), Kind = Scale, Prerequisites = Tracer, Settings = Basic | Failures,
-        },
+        OfUptime("idle", "An idle cluster ages by a day.", Basic | Step, uptime => uptime.AgeIdle()),
+        OfUptime("follower-down", "A cluster ages by a day while a follower is down.", Basic | Step | Failures,
+            uptime => uptime.AgeWithoutFollower()),
+        OfUptime("overflow", "A cluster ages by 51 days.", Basic, uptime => uptime.PassOverflows()),
+        OfUptime("elections", "The leader changes many times.", Basic | Failures,
+            uptime => uptime.RepeatElections()) with { Trigger = LeaderChange },
         new("large-state", "snapshot", Large | SnapshotInstall | PowerCut, "A follower installs a snapshot of 10 MiB, and restarts.")
         {
             Script = run => LargeState.CatchUp(run, isSnapshot: true),
@@ -256,4 +194,25 @@ public sealed partial record Activity
             Simpler = [(SnapshotInstall, "catch-up/behind: hang at disk 1"), (StalledFsync, "install-snapshot/behind")],
         },
     ];
+
+    private static Activity OfSnapshot(string start, string description, Func<EpisodeRun, Member> node, int earlier) =>
+        new("take-snapshot", start, Snapshot | PowerCut, description)
+        {
+            Script = run => LogActivities.TakeSnapshot(run, node(run), earlier), Command = Commands.Snapshot, EndsWithRestart = true,
+        };
+
+    private static Activity OfRecovery(string start, TriggerClass trigger, string description, Action<EpisodeRun> script) =>
+        new("recovery", start, trigger, description)
+        {
+            Script = script, Kind = Recovery, Prerequisites = Tracer, EndsWithRestart = true, Settings = Basic,
+        };
+
+    private static Activity OfMembers(string start, string description, Action<EpisodeRun> script) =>
+        new("members", start, MembershipChange, description) { Script = script, Command = Commands.Remove };
+
+    private static Activity OfUptime(string start, string description, ActivitySettings settings, Action<Uptime> script) =>
+        new("uptime", start, LongUptime | PowerCut, description)
+        {
+            Script = run => script(new Uptime(run)), Kind = Scale, Prerequisites = Tracer, Settings = settings,
+        };
 }

@@ -209,17 +209,24 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
     internal bool Suits(SeenStep seen) => Steps.HasFlag(seen.Step.Kind) && (seen.Call is null || CanHit(seen.Call))
         && (!CoversLaterSteps || seen.Step == new StepId(Message, 1));
 
-    internal bool IsPossible(LockstepAbilities abilities) =>
-        !((Restarts || Command == Commands.Remove) && abilities.WhyNoRestart is not null)
-        && !(NeedsPowerCut && abilities.WhyNoPowerCut is not null)
-        && abilities.Has(Command) && !(Command == Commands.Remove && Prepare is not null && abilities.JoinsByItself);
+    internal bool IsPossible(LockstepAbilities abilities)
+    {
+        var lacksRestart = (Restarts || Command == Commands.Remove) && abilities.WhyNoRestart is not null;
+        var lacksPowerCut = NeedsPowerCut && abilities.WhyNoPowerCut is not null;
+        var joinsTooEarly = Command == Commands.Remove && Prepare is not null && abilities.JoinsByItself;
+        return abilities.Has(Command) && !lacksRestart && !lacksPowerCut && !joinsTooEarly;
+    }
 
     /// <summary>Whether a search tries it in an activity. Membership changes have starting states of their own for a bystander.</summary>
-    internal bool Suits(Activity activity) => activity.IsWalk ? Steps.HasFlag(Move)
-        : activity.IsRecovery ? Restarts && Steps.HasFlag(Disk) && !HitsAll // Only a restart completes a start that was interrupted.
-        : Class == LateClass ? LateMessages.HasNext(activity)
-        : !(NeedsLeader && activity.IsElection)
-        && (activity.Command != Commands.Remove || (MinNodes <= activity.MinNodes && (Command != Commands.Remove || MinNodes > 3)));
+    internal bool Suits(Activity activity) => activity switch
+    {
+        { IsWalk: true } => Steps.HasFlag(Move),
+        { IsRecovery: true } => Restarts && Steps.HasFlag(Disk) && !HitsAll, // Only a restart completes a start that was interrupted.
+        _ when Class == LateClass => LateMessages.HasNext(activity),
+        { IsElection: true } when NeedsLeader => false,
+        { Command: Commands.Remove } => MinNodes <= activity.MinNodes && (Command != Commands.Remove || MinNodes > Episode.NodeCount),
+        _ => true,
+    };
 
     private static FaultConfirmation Seen(bool hasHit) => () => hasHit;
 
@@ -456,9 +463,8 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
 
     private static void TakeOutBystander(EpisodeRun run)
     {
-        var c = run.Conductor;
         if (run.Members.Begin(run.Bystander) is { } replacement)
-            run.Members.Reach(replacement, c.Profile.AddsBeforeStart ?? c.Abilities.AddsBeforeStart ? Stage.Empty : Stage.Adding);
+            run.Members.Reach(replacement, run.Members.AddsBeforeStart ? Stage.Empty : Stage.Adding);
     }
 }
 

@@ -122,7 +122,7 @@ internal sealed class FuzzSearch(
         if (batch is null)
             return Triage.Next() is { } waiting ? Shrink(waiting) : null;
         _budget.Searching++;
-        return Create(isRepeat ? "repeat" : "search", batch, ended => EndSearch(batch, ended), _writesBack);
+        return Create(isRepeat ? "repeat" : "search", batch, EndSearch, _writesBack);
     }
 
     /// <summary>
@@ -133,14 +133,17 @@ internal sealed class FuzzSearch(
         && (HasBaseline || HasFailedElsewhere || Triage.HasNewFinding || (HasCostlyStarts && !plan.StopAtViolation));
 
     /// <summary>The failure that is shrunk before the search continues; null for none.</summary>
-    private FailureShrinker? UrgentFailure() =>
-        Triage.Next() is { } next && (!LimitsShrinking || Allows(next)) ? next : null;
+    private FailureShrinker? UrgentFailure()
+    {
+        var next = Triage.Next();
+        if (next is null || !LimitsShrinking)
+            return next;
 
-    /// <summary>
-    /// The first regression of a kind is always shrunk at once. The bugs of the baseline get only the share of duplicates.
-    /// </summary>
-    private bool Allows(FailureShrinker next) => Triage.DoubtAbout(next) is var doubt && ((next.IsRegression && doubt is null)
-        || _budget.Allows(mayBeDuplicate: doubt is not null || HasBaseline, HasCostlyStarts));
+        // The first regression of a kind is always shrunk at once. The bugs of the baseline get only the share of duplicates.
+        var mayBeDuplicate = Triage.DoubtAbout(next) is not null;
+        var isFirstRegression = next.IsRegression && !mayBeDuplicate;
+        return isFirstRegression || _budget.Allows(mayBeDuplicate || HasBaseline, HasCostlyStarts) ? next : null;
+    }
 
     /// <summary>Returns the comparison with the baseline that gets the next trial; null if none is waiting.</summary>
     private BaselineComparison? NextComparison()
@@ -173,16 +176,16 @@ internal sealed class FuzzSearch(
 
     private SweepTrial Compare(BaselineComparison comparison)
     {
-        var (isOnBaseline, attempt, test) = (comparison.IsOnBaseline, new EpisodeBatch(comparison.Begin()), comparison.Test);
-        return Create(
-            isOnBaseline ? "baseline" : "again", attempt, End, test.WritesBack, test.SnapshotThreshold, isOnBaseline: isOnBaseline);
+        var (isOnBaseline, test) = (comparison.IsOnBaseline, comparison.Test);
+        var purpose = isOnBaseline ? "baseline" : "again";
+        return Create(purpose, new(comparison.Begin()), End, test.WritesBack, test.SnapshotThreshold, isOnBaseline: isOnBaseline);
 
         void End(EndedTrial ended)
         {
             if (ended is { IsCutShort: true, Failures: [] })
                 comparison.Cancel();
             else
-                _compared = _compared!.With(comparison.End(ended.Failures, ended.Outcomes.ElementAtOrDefault(attempt.Episodes.Length - 1)));
+                _compared = _compared!.With(comparison.End(ended.Failures, ended.Last));
             PlanNext(comparison);
             var isRecorded = Triage.All.Any(each => each.Comparison == comparison);
             if (!isOnBaseline)
@@ -192,11 +195,10 @@ internal sealed class FuzzSearch(
 
     private SweepTrial Shrink(FailureShrinker failure)
     {
-        var attempt = new EpisodeBatch(failure.BeginAttempt());
+        var (first, attempt) = (failure.First, new EpisodeBatch(failure.BeginAttempt()));
         _budget.Shrinking++;
         return Create(
-            "shrink", attempt, ended => EndAttempt(failure, attempt, ended), failure.First.WritesBack, failure.First.SnapshotThreshold,
-            failure.WantsExt4Defaults);
+            "shrink", attempt, ended => EndAttempt(failure, ended), first.WritesBack, first.SnapshotThreshold, failure.WantsExt4Defaults);
     }
 
     /// <summary>The outcomes of the episodes that a trial has ended, and of the one in which it got stuck.</summary>
@@ -229,27 +231,29 @@ internal sealed class FuzzSearch(
     /// <summary>Whether another episode may begin. Otherwise its cluster makes room for shrinking.</summary>
     private bool MaySearch(double elapsedShare)
     {
-        var seconds = HasBaseline && Triage.All.Count > 0 ? BaselineReserveSeconds : Triage.HasTriggers ? ReserveSeconds : 0;
-        var comparisonShare = Math.Min(seconds / plan.TimeLimitSeconds, MaxReserveShare);
-        IsOutOfTime |= Math.Max(comparisonShare, RetryShare) is > 0 and var reserve && elapsedShare > 1 - reserve;
+        var seconds = Triage.HasTriggers ? ReserveSeconds : 0;
+        if (HasBaseline && Triage.All.Count > 0)
+            seconds = BaselineReserveSeconds;
+        var reserve = Math.Max(Math.Min(seconds / plan.TimeLimitSeconds, MaxReserveShare), RetryShare);
+        IsOutOfTime |= reserve > 0 && elapsedShare > 1 - reserve;
         _budget.AdvanceTo(elapsedShare);
         episodes.SearchedShare = _budget.Searched;
         var mustShrink = NextComparison() is not null || (LimitsShrinking ? UrgentFailure() is not null : Triage.HasBacklog);
-        return !IsOutOfTime && !mustShrink && !(plan.StopAtViolation && Triage.All.Any(each => each.IsRegression || !HasBaseline));
+        var mustStop = plan.StopAtViolation && Triage.All.Any(each => each.IsRegression || !HasBaseline);
+        return !IsOutOfTime && !mustShrink && !mustStop;
     }
 
-    private TestResult EntryOf(TestResult entry, FailureShrinker failure) => !HasBaseline && Triage.DoubtAbout(failure) is { } other
-        ? entry with
+    private TestResult EntryOf(TestResult entry, FailureShrinker failure)
+    {
+        if (!HasBaseline && Triage.DoubtAbout(failure) is { } other)
         {
-            Outcome = new TrialOutcome.Inconclusive(
-                $"{failure.Failure.Episodes[^1]}: it failed, and the time was up before replays could show whether the cause is {other}"),
-            Trial = failure.First.Trial,
+            var why = $"{failure.Failure.Episodes[^1]}: it failed, and the time was up before replays could show whether the cause is";
+            return entry with { Outcome = new TrialOutcome.Inconclusive($"{why} {other}"), Trial = failure.First.Trial };
         }
-        : entry with
-        {
-            Outcome = new TrialOutcome.Failed(Triage.IdOf(failure), failure.First.Observed.Harm),
-            Test = failure.Comparison?.Test.Test,
-        };
+
+        var failed = new TrialOutcome.Failed(Triage.IdOf(failure), failure.First.Observed.Harm);
+        return entry with { Outcome = failed, Test = failure.Comparison?.Test.Test };
+    }
 
     private SweepTrial Create(
         string purpose, EpisodeBatch batch, Action<EndedTrial> record, bool writesBack, int? snapshotThreshold = null,
@@ -306,31 +310,43 @@ internal sealed class FuzzSearch(
             ];
             RecordChecks(isOnBaseline ? null : trial, begun);
             batch.LastHadFault = trial is { LastHadFault: true };
-            record(new(name, end, outcomes, failures));
+            record(new(name, batch, end, outcomes, failures));
             if (failures is [_, ..] && !isOnBaseline)
-            {
-                _stalls.UnionWith(Symptoms.Find(end.Verdict) is { Harm: Harm.Stall } symptom ? [symptom.Id] : []);
-                _inconclusive.Remove($"{begun[^1]}");
-                var faults = begun[^1].Activity.IsFirstStart ? TriggerClass.None : EpisodeTriggers.Of([begun[^1]]);
-                _writesBack |= failures.Any(failure => Triggers.SuggestsWriteBack(failure.Symptom, faults));
-            }
-
+                LearnFrom(failures, begun[^1], end.Verdict);
             if (trial is not null && !isOnBaseline)
                 episodes.Learn(trial.Conductor);
-            return string.Concat(outcomes.Select(outcome => $"\n    {outcome.Episode}: {Describe(outcome)}"))
-                + (failures is [_, ..] ? $"\n    {begun[^1]}: failed, {Symptoms.FailedPart(end.Verdict).Summary}"
-                    : outcomes.Count < begun.Length ? $"\n    {begun[^1]}: cut short while it waited for {trial?.Conductor.Awaited}"
-                    : "");
-        }
 
-        static string Describe(EpisodeOutcome outcome) =>
-            outcome.IsSetupFailure ? $"the setup failed after {outcome.ElapsedNs / 1e9:0.0} s: {outcome.WhyNot}"
-            : outcome.WhyNot ?? $"{outcome.Summary ?? $"{outcome.Hits.Length} faults hit, {outcome.Steps.Length} steps"} "
-                + $"in {outcome.ElapsedNs / 1e9:0.0} s";
+            var lines = string.Concat(outcomes.Select(outcome => $"\n    {outcome.Episode}: {Describe(outcome)}"));
+            if (failures is [_, ..])
+                return $"{lines}\n    {begun[^1]}: failed, {Symptoms.FailedPart(end.Verdict).Summary}";
+            if (outcomes.Count < begun.Length)
+                return $"{lines}\n    {begun[^1]}: cut short while it waited for {trial?.Conductor.Awaited}";
+            return lines;
+        }
     }
 
-    private void EndSearch(EpisodeBatch batch, EndedTrial ended)
+    private static string Describe(EpisodeOutcome outcome)
     {
+        var time = $"{outcome.ElapsedNs / 1e9:0.0} s";
+        if (outcome.IsSetupFailure)
+            return $"the setup failed after {time}: {outcome.WhyNot}";
+        var summary = outcome.Summary ?? $"{outcome.Hits.Length} faults hit, {outcome.Steps.Length} steps";
+        return outcome.WhyNot ?? $"{summary} in {time}";
+    }
+
+    /// <summary>Spares later trials the wait for the same stall, the repeat of this episode, and the same failed restart.</summary>
+    private void LearnFrom(EpisodeFailure[] failures, Episode failed, Verdict verdict)
+    {
+        if (Symptoms.Find(verdict) is { Harm: Harm.Stall } symptom)
+            _stalls.Add(symptom.Id);
+        _inconclusive.Remove($"{failed}");
+        var faults = failed.Activity.IsFirstStart ? TriggerClass.None : EpisodeTriggers.Of([failed]);
+        _writesBack |= failures.Any(failure => Triggers.SuggestsWriteBack(failure.Symptom, faults));
+    }
+
+    private void EndSearch(EndedTrial ended)
+    {
+        var batch = ended.Batch;
         _budget.Searching--;
         foreach (var outcome in ended.Outcomes)
             Record(batch.IsOpen ? outcome : AsRepeatOf(batch.Episodes[0], outcome), ended.Name);
@@ -339,7 +355,7 @@ internal sealed class FuzzSearch(
     }
 
     /// <summary>Records a shrinking attempt. A failure with another symptom becomes a separate finding.</summary>
-    private void EndAttempt(FailureShrinker finding, EpisodeBatch attempt, EndedTrial ended)
+    private void EndAttempt(FailureShrinker finding, EndedTrial ended)
     {
         _budget.Shrinking--;
         var same = Array.Find(ended.Failures, failure => failure.Symptom == finding.Symptom);
@@ -347,7 +363,7 @@ internal sealed class FuzzSearch(
         if (ended.IsCutShort && same is null)
             finding.CancelAttempt();
         else
-            finding.EndAttempt(same, ended.Outcomes.ElementAtOrDefault(attempt.Episodes.Length - 1));
+            finding.EndAttempt(same, ended.Last);
         Triage.Update();
         foreach (var other in Record(ended.Failures.Where(failure => failure != same)).Where(_ => same is not null))
             other.Companions.Add(finding);
@@ -441,8 +457,12 @@ internal sealed class FuzzSearch(
     private string SubjectOf(Episode episode) =>
         episodes.Tallies.Any(tally => tally.Activity == episode.Activity) ? episode.Activity.Id : Ledger.WholeMethod;
 
-    private sealed record EndedTrial(string Name, TrialEnd End, List<EpisodeOutcome> Outcomes, EpisodeFailure[] Failures)
+    private sealed record EndedTrial(
+        string Name, EpisodeBatch Batch, TrialEnd End, List<EpisodeOutcome> Outcomes, EpisodeFailure[] Failures)
     {
+        /// <summary>The outcome of the batch's last episode; null if the trial failed, or ended earlier.</summary>
+        public EpisodeOutcome? Last => Outcomes.ElementAtOrDefault(Batch.Episodes.Length - 1);
+
         public bool IsCutShort => End.WhyStopped is not null;
     }
 }

@@ -9,16 +9,8 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// <param name="IsAt">Whether a step is of the kind at which the fault is injected.</param>
 internal sealed record KnownBugTest(string Id, Activity Activity, FuzzFault? Fault, Predicate<SeenStep> IsAt)
 {
-    /// <summary>The rows of <c>known-bugs.tsv</c>. Several bugs may have the same test.</summary>
-    public static ImmutableArray<(string Test, string FoundIn, string Source)> Bugs { get; } =
-    [
-        .. from line in ReadFile().Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
-           where !line.StartsWith('#')
-           let fields = line.Split('\t')
-           select (fields[0], fields[1], fields[2]),
-    ];
-
-    public static ImmutableArray<KnownBugTest> All { get; } = [.. Bugs.Select(bug => bug.Test).Distinct().Select(Parse)];
+    /// <summary>The first column of <c>known-bugs.tsv</c>. Several bugs may have the same test.</summary>
+    public static ImmutableArray<KnownBugTest> All { get; } = [.. ReadRows().Select(row => row.Split('\t')[0]).Distinct().Select(Parse)];
 
     /// <param name="text">An activity, optionally with a fault at a kind of step, as in <c>recovery/killed: power-cut at end</c>.</param>
     public static KnownBugTest Parse(string text) => text.Split([": ", " at "], StringSplitOptions.None) switch
@@ -39,12 +31,13 @@ internal sealed record KnownBugTest(string Id, Activity Activity, FuzzFault? Fau
         _ => throw new FormatException($"'{kind}' is not a kind of step"),
     };
 
-    private static string ReadFile()
+    private static IEnumerable<string> ReadRows()
     {
         using var resource = typeof(KnownBugTest).Assembly.GetManifestResourceStream("known-bugs.tsv")!;
         var bytes = new byte[resource.Length];
         resource.ReadExactly(bytes);
-        return Encoding.UTF8.GetString(bytes);
+        var lines = Encoding.UTF8.GetString(bytes).Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        return lines.Where(line => !line.StartsWith('#'));
     }
 }
 

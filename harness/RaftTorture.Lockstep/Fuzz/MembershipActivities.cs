@@ -16,9 +16,7 @@ internal static class MembershipActivities
         var removal = Begin(run, member);
         removal.Via = via;
         var (node, peer) = watchesLeader ? (run.Leader, run.Second) : (run.Second, member == run.Leader ? run.Third : run.Leader);
-        run.RunActivity(
-            node, peer, $"{member} is being removed", () => run.Members.IsKnownTo(removal, run.Second),
-            until => run.Members.RequestUntil(removal, until));
+        RunStage(run, removal, node, peer, "is being removed", () => run.Members.IsKnownTo(removal, run.Second));
     }
 
     public static void Join(EpisodeRun run)
@@ -27,18 +25,14 @@ internal static class MembershipActivities
         run.Members.Reach(addition, Stage.Empty);
         var hasCaughtUp = run.Members.WatchCatchUp(addition, run.Members.AwaitWrite());
         run.Members.Reach(addition, Stage.Adding);
-        run.RunActivity(
-            member, run.CurrentLeader ?? run.Leader, $"{member} is joining the cluster", hasCaughtUp,
-            until => run.Members.RequestUntil(addition, until));
+        RunStage(run, addition, member, run.CurrentLeader ?? run.Leader, "is joining the cluster", hasCaughtUp);
     }
 
     /// <summary>Removes one of the last two voters. The steps are those of the leader, which remains.</summary>
     public static void Shrink(EpisodeRun run)
     {
         var (leader, removal) = BeginLastRemoval(run.Conductor, run.Members, Begin(run, run.Third));
-        run.RunActivity(
-            leader, removal.Node, $"{removal.Node} is being removed too", () => run.Members.IsKnownTo(removal, leader),
-            until => run.Members.RequestUntil(removal, until));
+        RunStage(run, removal, leader, removal.Node, "is being removed too", () => run.Members.IsKnownTo(removal, leader));
     }
 
     /// <summary>Adds a node to a cluster with one voter. The steps are those of that voter.</summary>
@@ -51,9 +45,7 @@ internal static class MembershipActivities
         c.AddToTimeline($"{leader} commits {Chains.Count} writes alone.");
         var hasCaughtUp = run.Members.WatchCatchUp(addition, leader);
         run.Members.Reach(addition, Stage.Adding);
-        run.RunActivity(
-            leader, member, $"{member} is joining the cluster", hasCaughtUp,
-            until => run.Members.RequestUntil(addition, until));
+        RunStage(run, addition, leader, member, "is joining the cluster", hasCaughtUp);
     }
 
     /// <summary>Shrinks and grows a healthy cluster. A system may refuse either.</summary>
@@ -84,9 +76,7 @@ internal static class MembershipActivities
         SetupFailedException.RequirePrerequisite(promotion.Stage == Stage.Promoting, "learners, but a new member votes at once");
         var leader = run.Members.AwaitWrite();
         run.Conductor.Elapse(run.Reachable, 2 * LongestTimeout, () => !promotion.IsBehind);
-        run.RunActivity(
-            member, leader, $"{member} is being promoted", () => run.Members.IsKnownTo(promotion, member),
-            until => run.Members.RequestUntil(promotion, until));
+        RunStage(run, promotion, member, leader, "is being promoted", () => run.Members.IsKnownTo(promotion, member));
     }
 
     /// <summary>Deposes a leader with an unreplicated removal. The member lists are compared before the operator retries.</summary>
@@ -111,6 +101,10 @@ internal static class MembershipActivities
         c.Elapse(c.All, LongestTimeout, () => old.Applied == leader.Applied && successor.Applied == leader.Applied);
         MemberListCheck.Compare(c, [old, successor]);
     }
+
+    /// <summary>Runs the current stage of a replacement as the activity. The steps are those of <paramref name="node"/>.</summary>
+    private static void RunStage(EpisodeRun run, Replacement change, Member node, Member peer, string doing, Func<bool> isDone) =>
+        run.RunActivity(node, peer, $"{change.Node} {doing}", isDone, until => run.Members.RequestUntil(change, until));
 
     private static (Member Leader, Replacement Removal) BeginLastRemoval(Conductor c, MembershipChanges changes, Replacement first)
     {

@@ -30,7 +30,10 @@ internal static class MembershipCalibration
         var leader = c.Stabilize();
         var (before, shown) = (leader.Applied, (MemberList?)null);
         changes.RequestUntil(replacement, () =>
-            (shown = c.Cluster.AskMembers(leader.Name) is { } list && replacement.IsShownBy(list) ? list : null) is not null);
+        {
+            shown = c.Cluster.AskMembers(leader.Name) is { } list && replacement.IsShownBy(list) ? list : null;
+            return shown is not null;
+        });
         c.Elapse(c.Others(replacement.Node), elections: 1);
         var isAtCommit = c.Profile.AppliedOnlyRises && leader.Leads && !replacement.WasRefused
             && shown?.Applied > before && shown.Applied == leader.Applied;

@@ -45,6 +45,10 @@ internal sealed class MembershipChanges(Conductor c)
     public Member[] ActiveNodes =>
         [.. c.Others([.. Open.Where(each => each is { Stage: Stage.Removing, IsShown: true, Node.Leads: false }).Select(e => e.Node)])];
 
+    public Member? Leader => ClusterActions.LeaderAmong(ActiveNodes);
+
+    public bool AddsBeforeStart => c.Profile.AddsBeforeStart ?? c.Abilities.AddsBeforeStart;
+
     /// <summary>Whether one of the last two voters is being removed.</summary>
     private bool IsShrinking => c.All.Length == Episode.NodeCount && Open.Count() == 2 && Open.Any(each => each.Stage == Stage.Removing);
 
@@ -62,7 +66,8 @@ internal sealed class MembershipChanges(Conductor c)
     public Replacement? Begin(Member node, bool leavesOneVoter = false)
     {
         // In a cluster of five, two wiped nodes and one that missed their removal would be a majority without the data.
-        if (node.WasOnlyVoter || Open.Any(each => each.Node == node) || Open.Count() >= (c.All.Length == 4 || leavesOneVoter ? 2 : 1))
+        var maxOpen = c.All.Length == 4 || leavesOneVoter ? 2 : 1;
+        if (node.WasOnlyVoter || Open.Any(each => each.Node == node) || Open.Count() >= maxOpen)
             return null;
         if (!HasAny && !c.WasDisturbed && ClusterActions.LeaderAmong(c.All) is { } leader)
         {
@@ -152,7 +157,7 @@ internal sealed class MembershipChanges(Conductor c)
     /// <summary>Reads the leader's member list. It is also called before each fault, which may destroy what the leader knew.</summary>
     public void Observe()
     {
-        if (IsOpen && ClusterActions.LeaderAmong(ActiveNodes) is { } leader && c.Cluster.AskMembers(leader.Name) is { } list)
+        if (IsOpen && Leader is { } leader && c.Cluster.AskMembers(leader.Name) is { } list)
         {
             _lastLeaderNs = NowNs;
             foreach (var each in Open)
@@ -226,20 +231,15 @@ internal sealed class MembershipChanges(Conductor c)
             for (var tick = 1; !TryAdvance(replacement);)
             {
                 c.Awaited = $"'{replacement.Field}' of {replacement.Node}";
-                if (NowNs - startNs > LimitNs && replacement.Stage == Stage.Empty && IsOrderUnknown)
+                var isOverdue = NowNs - startNs > LimitNs;
+                if (isOverdue && replacement.Stage == Stage.Empty && IsOrderUnknown)
                 {
                     Start(replacement);
                     break;
                 }
 
-                var isDropped = c.All.Any(node => node.Membership == Membership.Removed
-                    || (node.Membership == Membership.Learner && node != replacement.Node));
-                if ((!isBlamed || isDropped) && NowNs - startNs > LimitNs)
-                    throw GiveUp(isDropped ? Waivers.CommandBlocked : Waivers.CommandUnreliable,
-                        "a membership change", replacement.Failure);
-
-                if (isBlamed && NowNs - startNs > LimitNs)
-                    RepeatJoin(replacement);
+                if (isOverdue)
+                    HandleOverdue(replacement, isBlamed);
                 Requests.AskIfDue(replacement);
                 for (var end = tick + (replacement.WasRefused ? TicksOfRetry : 1); tick < end; tick++)
                 {
@@ -254,11 +254,15 @@ internal sealed class MembershipChanges(Conductor c)
         }
     }
 
-    /// <summary>
-    /// Restarts a new member that asks to join by itself. A fault may have lost its request, and an operator can repeat it only that way.
-    /// </summary>
-    private void RepeatJoin(Replacement replacement)
+    /// <summary>Gives up a change that takes too long, unless the faults can be blamed for that.</summary>
+    private void HandleOverdue(Replacement replacement, bool isBlamed)
     {
+        var isDropped = c.All.Any(node => node.Membership == Membership.Removed
+            || (node.Membership == Membership.Learner && node != replacement.Node));
+        if (isDropped || !isBlamed)
+            throw GiveUp(isDropped ? Waivers.CommandBlocked : Waivers.CommandUnreliable, "a membership change", replacement.Failure);
+
+        // A fault may have lost the request of a new member that asks to join by itself. An operator can repeat it only by a restart.
         if (!c.Abilities.JoinsByItself || replacement is not { Stage: >= Stage.Adding, HasRestartedLast: false })
             return;
         c.AddToTimeline($"{replacement.Node} has not joined, so the operator restarts it.");
@@ -292,7 +296,7 @@ internal sealed class MembershipChanges(Conductor c)
     {
         if (waiting is { Stage: Stage.Removing, Evidence: not null })
             Check.RequireKept();
-        else if (ClusterActions.LeaderAmong(ActiveNodes) is { } leader)
+        else if (Leader is { } leader)
             c.WriteUntilOk(leader, [.. ActiveNodes.Except([leader])], elections: 1);
         foreach (var other in Open.Where(each => each != waiting && each is { Attempts: > 0 }).ToList())
         {
@@ -305,14 +309,14 @@ internal sealed class MembershipChanges(Conductor c)
     public bool TryAdvance(Replacement replacement)
     {
         var node = replacement.Node;
-        if (replacement.Stage == Stage.Empty && !(c.Profile.AddsBeforeStart ?? c.Abilities.AddsBeforeStart) && !replacement.IsAddedFirst)
-            return ClusterActions.LeaderAmong(ActiveNodes) is not null && Start(replacement);
+        if (replacement.Stage == Stage.Empty && !AddsBeforeStart && !replacement.IsAddedFirst)
+            return Leader is not null && Start(replacement);
         Observe();
         if (!replacement.IsShown || replacement.IsBehind || (replacement.Stage == Stage.Adding && node.IsIsolated))
             return false;
         if (replacement.Stage == Stage.Empty && c.Others() is [_])
             return Start(replacement); // Once the only voter has added a second, it cannot commit without that node.
-        if (ClusterActions.LeaderAmong(ActiveNodes) is not { } leader || !IsCommitted(leader))
+        if (Leader is not { } leader || !IsCommitted(leader))
             return false;
         if (replacement is { Stage: Stage.Removing, Attempts: 0 })
         {

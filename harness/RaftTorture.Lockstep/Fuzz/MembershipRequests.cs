@@ -21,8 +21,7 @@ internal sealed class MembershipRequests(Conductor c, MembershipChanges changes)
     public void AskIfDue(Replacement replacement)
     {
         var elections = replacement.Request is { IsOpen: true } ? LongestTimeout : Math.Min(0.5 * replacement.Attempts, LongestTimeout);
-        if (changes.NowNs - replacement.AskedNs < elections * c.Profile.ElectionNs
-            || ClusterActions.LeaderAmong(changes.ActiveNodes) is not { } leader)
+        if (changes.NowNs - replacement.AskedNs < elections * c.Profile.ElectionNs || changes.Leader is not { } leader)
             return;
         if (leader == replacement.Node && replacement.Stage == Stage.Removing && (replacement.IsShown || replacement.Attempts % 3 == 2))
             Depose(replacement);

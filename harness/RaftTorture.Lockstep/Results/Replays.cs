@@ -94,7 +94,9 @@ public sealed class Replays(IReadOnlyList<TestResult> earlier, IReadOnlyList<Tes
 
         // The baseline goes first, because one failure there settles it.
         var isBaselineBehind = allThere.Passes <= allHere.Runs;
-        return mayRunThere && (isBaselineBehind || !mayRunHere) ? baseline : mayRunHere ? build : null;
+        if (mayRunThere && (isBaselineBehind || !mayRunHere))
+            return baseline;
+        return mayRunHere ? build : null;
     }
 
     private static string SymptomOf(string id) => Triggers.ParseId(id)?.Symptom ?? id;

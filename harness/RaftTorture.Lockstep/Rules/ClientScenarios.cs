@@ -8,6 +8,8 @@ namespace RaftTorture.Lockstep;
 /// <summary>The scenarios that test reads and the responses to clients.</summary>
 internal static class ClientScenarios
 {
+    private const string FollowerReads = "followers that ask the leader before they answer a read";
+
     /// <summary>
     /// A new leader has an acknowledged entry but does not know yet that it is committed. Its only reachable follower lacks the entry.
     /// </summary>
@@ -94,9 +96,9 @@ internal static class ClientScenarios
         c.Network.Release(hasOpenRead ? [] : firstReply);
         var read = c.Clients.Read(old, key);
         var late = c.Network.Unpark();
-        AwaitAnswer(trial, read, [], late is [] ? ""
-            : hasOpenRead ? " It then receives the delayed replies."
-            : $" It received the delayed reply of {successor} before that request, and receives that of {voter} right after it.");
+        var replies = hasOpenRead ? " It then receives the delayed replies."
+            : $" It received the delayed reply of {successor} before that request, and receives that of {voter} right after it.";
+        AwaitAnswer(trial, read, [], late is [] ? "" : replies);
         RequirePrerequisite(!hasLateReplies || late.Length > 0, "delayed replies, but a deposed leader closes its connections first");
         if (isPause && hasLease && read.IsOk)
             c.AddToTimeline($"{old} serves reads without contacting a quorum. "
@@ -195,7 +197,7 @@ internal static class ClientScenarios
         var (c, old, successor, voter) = trial;
         var first = c.Clients.Read(voter, UnreadKey);
         var isForwarded = first.IsOpen && c.Drive(voter, [], () => HasMessage(voter, old), elections: 0.1);
-        RequirePrerequisite(isForwarded, "followers that ask the leader before they answer a read");
+        RequirePrerequisite(isForwarded, FollowerReads);
         var requestBytes = c.Network.Waiting([voter], [old]).Max(burst => burst.Bytes);
         c.Network.Release(c.Network.Waiting([voter], [old]));
         Require(c.Drive(old, [], () => HasMessage(old, voter) && HasMessage(old, successor)), $"{old} did not contact its followers");
@@ -228,17 +230,16 @@ internal static class ClientScenarios
     /// <remarks>No leader is deposed, so a failure is not blamed on the rule.</remarks>
     private static void OverlapReadsAtFollower(RuleTrial trial)
     {
-        const string prerequisite = "followers that ask the leader before they answer a read";
         var (c, leader, follower, third) = trial;
         var control = c.Clients.Read(follower, UnreadKey); // It also opens the connection that reads use.
         c.Elapse(c.All, SystemProfile.LongestTimeout, () => !control.IsOpen);
-        RequirePrerequisite(control.IsOk, prerequisite);
+        RequirePrerequisite(control.IsOk, FollowerReads);
         c.EqualizeLogs(leader);
 
         var key = c.Clients.NewKey(isReadBack: true);
         var first = c.Clients.Read(follower, key);
         c.Drive(follower, [], () => !first.IsOpen || c.Network.Waiting([follower], [leader]).Length > 0, elections: 0.1);
-        RequirePrerequisite(first.IsOpen, prerequisite);
+        RequirePrerequisite(first.IsOpen, FollowerReads);
         c.Network.Release(c.Network.Waiting([follower], [leader]));
         c.Drive(leader, [third], () => false, elections: 0.2);
         var reply = c.Network.Waiting([leader], [follower]);

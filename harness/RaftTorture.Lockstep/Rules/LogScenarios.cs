@@ -354,8 +354,8 @@ internal static class LogScenarios
     {
         var (c, leader, follower, _) = trial;
         c.Disks.StallFsyncs(victim);
-        var write = WriteUntilFsync(trial, victim, Hangs);
-        var hasWaited = Hangs() && !write.IsOk;
+        var write = WriteUntilFsync(trial, victim, () => Hangs(c, victim));
+        var hasWaited = Hangs(c, victim) && !write.IsOk;
         if (write.IsOk)
         {
             c.AddToTimeline(
@@ -370,9 +370,9 @@ internal static class LogScenarios
         trial.Observe(hasWaited, $"no write was acknowledged while an fsync on {victim} was stalled");
         trial.Observe(write.IsOk, $"it lost power in the step after the acknowledgement of {write.Operation.Key}");
         return hasWaited;
-
-        bool Hangs() => c.Cluster.Nodes.HeldDiskCall(victim.Name) is not null;
     }
+
+    private static bool Hangs(Conductor c, Member node) => c.Cluster.Nodes.HeldDiskCall(node.Name) is not null;
 
     /// <summary>
     /// Stalls an fsync until the leader has resent the entry. The victim has that entry in memory by then, and may take it for durable.
@@ -384,8 +384,8 @@ internal static class LogScenarios
         var (c, leader, follower, _) = trial;
         var isLong = trial.Extra != ExtraVariant.ResentEntry;
         c.Disks.StallFsyncs(victim);
-        var write = WriteUntilFsync(trial, victim, Hangs);
-        RequirePrerequisite(Hangs() || write.IsOk, $"an fsync that a write waits for, but none was seen on {victim}");
+        var write = WriteUntilFsync(trial, victim, () => Hangs(c, victim));
+        RequirePrerequisite(Hangs(c, victim) || write.IsOk, $"an fsync that a write waits for, but none was seen on {victim}");
         if (isLong && !write.IsOk)
             c.Disks.OutlastTimeouts(victim, [leader, follower], () => write.IsOk);
 
@@ -401,8 +401,6 @@ internal static class LogScenarios
             return true;
         c.Disks.ResumeFsyncs();
         return false;
-
-        bool Hangs() => c.Cluster.Nodes.HeldDiskCall(victim.Name) is not null;
 
         // The write's own client may have timed out before the commit.
         bool IsRead()

@@ -313,6 +313,8 @@ public sealed record Rule(string Name, string Statement, string Source)
     internal bool CanShareClusterWith(Rule other) =>
         NodeCount == other.NodeCount && ((Prerequisites | other.Prerequisites) & (Snapshots | DuplicateDetection)) == 0;
 
+    internal string? WhyUntestable(Conductor c) => WhyUntestable(c.Abilities) ?? WhyUntestable(c.Profile);
+
     /// <summary>Returns a prerequisite that the target file or the machine lacks, or null.</summary>
     internal string? WhyUntestable(LockstepAbilities abilities) =>
         abilities.AllowsStaleReads && StaleReadPromise.WaivedRules.Contains(Name) ? $"needs {StaleReadPromise.Prerequisite}"

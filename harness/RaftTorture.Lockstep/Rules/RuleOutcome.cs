@@ -80,13 +80,14 @@ public sealed record RuleOutcome(RuleState State, string Why)
     /// <summary>Explains why a test that has injected faults does not show whether the cluster is correct.</summary>
     /// <param name="isCutShort">Whether it was interrupted, which leaves some checks unknown by itself.</param>
     /// <returns>Null if the test is conclusive, or was merely not triggered.</returns>
-    internal static string? WhyInconclusive(Verdict trial, TrialResult? result, bool isCutShort) =>
-        trial.Validity != Validity.Unknown ? null
-        : result?.WhyInconclusive
-        ?? trial.Parts.FirstOrDefault(part => !isCutShort && part is
-        {
-            Validity: Validity.Unknown, WhyUntested: null, Checker: LivenessVerdict.Name or ProcessesVerdict.Name or "linearizable",
-        })?.Summary;
+    internal static string? WhyInconclusive(Verdict trial, TrialResult? result, bool isCutShort)
+    {
+        if (trial.Validity != Validity.Unknown)
+            return null;
+        var undecided = trial.Parts.Where(part => part is { Validity: Validity.Unknown, WhyUntested: null })
+            .FirstOrDefault(part => part.Checker is LivenessVerdict.Name or ProcessesVerdict.Name or "linearizable");
+        return result?.WhyInconclusive ?? (isCutShort ? null : undecided?.Summary);
+    }
 
     /// <summary>Describes what may keep tests from being set up or from passing; null if the trial saw no blocker.</summary>
     public static string? BlockerOf(Verdict trial) => BlockerOf(trial, TrialResult.Read(trial));

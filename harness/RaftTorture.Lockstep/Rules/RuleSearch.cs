@@ -125,28 +125,13 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         // Only a cluster that begins with a restart rule has disks for power cuts. It can then run the other rules too.
         if (HasCostlyStarts)
             first = wanted.Find(each => each.Order == first.Order && each.Test.Rule.RestartsNodes) ?? first;
-        var (tally, choice) = (first.Tally, first.Choice);
-        tally.Begin(choice);
-        var (rule, trial, tests) = (tally.Rule, (RuleTrial?)null, new List<WantedTest> { first });
-        var purpose = choice.IsBaseline ? "baseline" : choice.IsKill ? "kill" : choice.HasExt4Defaults ? "ext4"
-            : choice.IsConfirmation ? "alone" : null;
-        var name = $"{rule.Name}-{choice.Number}{(purpose is null ? "" : $"-{purpose}-{++_extraTrials}")}";
-        var replayed = replays?.FirstOrDefault(known => known.Rule == rule && known.AfterRules is not []);
-        var own = plan with
-        {
-            Rules = [rule.Name],
-            Trial = choice.Number,
-            AfterRules = replayed is null ? null : [.. replayed.AfterRules],
-            Nodes = [.. plan.Nodes.Take(rule.NodeCount)],
-            SnapshotThreshold = rule.NeedsSnapshots ? Math.Min(plan.SnapshotThreshold, SnapshotThreshold) : plan.SnapshotThreshold,
-            Ext4Defaults = plan.Ext4Defaults || choice.HasExt4Defaults,
-            WriteBack = plan.WriteBack || (replays is null
-                ? _writesBack && !(choice.IsConfirmation && _withoutWriteBack.Contains(first.Test))
-                : replays.Where(known => known.Rule == rule).All(known => known.WritesBack)),
-            StopAtViolation = false,
-        };
-        return new SweepTrial(
-            name, own, Create, end => choice.IsWeaker ? AddWeaker(tally, name, choice, end) : AddAll(tests, name, trial, end))
+        var (choice, rule) = (first.Choice, first.Tally.Rule);
+        first.Tally.Begin(choice);
+        var name = $"{rule.Name}-{choice.Number}{(choice.Purpose is { } purpose ? $"-{purpose}-{++_extraTrials}" : "")}";
+        var own = PlanOf(first);
+        List<WantedTest> tests = [first];
+        RuleTrial? trial = null;
+        return new SweepTrial(name, own, Create, end => choice.IsWeaker ? AddWeaker(first, name, end) : AddAll(tests, name, trial, end))
         {
             CompletePlan = begun => tests is not [_, .., var last] ? begun : begun with
             {
@@ -174,6 +159,25 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         }
     }
 
+    private Plan PlanOf(WantedTest first)
+    {
+        var (choice, rule) = (first.Choice, first.Tally.Rule);
+        var replayed = replays?.Where(known => known.Rule == rule).ToList();
+        var confirmsFailedRestart = choice.IsConfirmation && _withoutWriteBack.Contains(first.Test);
+        var writesBack = replayed?.TrueForAll(known => known.WritesBack) ?? (_writesBack && !confirmsFailedRestart);
+        return plan with
+        {
+            Rules = [rule.Name],
+            Trial = choice.Number,
+            AfterRules = replayed?.Find(known => known.AfterRules is not []) is { } reused ? [.. reused.AfterRules] : null,
+            Nodes = [.. plan.Nodes.Take(rule.NodeCount)],
+            SnapshotThreshold = rule.NeedsSnapshots ? Math.Min(plan.SnapshotThreshold, SnapshotThreshold) : plan.SnapshotThreshold,
+            Ext4Defaults = plan.Ext4Defaults || choice.HasExt4Defaults,
+            WriteBack = plan.WriteBack || writesBack,
+            StopAtViolation = false,
+        };
+    }
+
     /// <summary>
     /// Lists the next test of each rule, the most urgent first. Every rule gets one test before any gets a second. A sweep that stops at
     /// its first finding confirms that finding first.
@@ -193,17 +197,24 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     private void Continue(List<WantedTest> tests, Conductor c, double elapsedShare)
     {
         var (first, isCostly) = (tests[0].Test.Rule, HasCostlyStarts);
-        var wanted = Wanted(elapsedShare)
-            .Where(each => (each.Test.Rule.WhyUntestable(c.Abilities) ?? each.Test.Rule.WhyUntestable(c.Profile)) is null).ToList();
-        var next = wanted.Find(each => !each.Choice.RunsAlone && each.Test.Rule.CanShareClusterWith(first) && (isCostly
-            ? first.RestartsNodes || !each.Test.Rule.RestartsNodes
-            : first.RestartsNodes == each.Test.Rule.RestartsNodes && each.Order == wanted[0].Order && !each.Choice.IsRetry));
         var isFull = tests.Count == (isCostly ? 2 : 1) * MaxTestsPerCluster;
-        var isNeededElsewhere = wanted.Exists(each => each.Choice.RunsAlone) || (next?.Choice.IsRetry is true && !wanted[0].Choice.IsRetry);
-        if (next is null || elapsedShare > 1 || isFull || (isCostly && isNeededElsewhere))
+        var wanted = Wanted(elapsedShare).Where(each => each.Test.Rule.WhyUntestable(c) is null).ToList();
+        if (isFull || elapsedShare > 1 || wanted.Find(Fits) is not { } next)
+            return;
+        var isNeededElsewhere = wanted.Exists(each => each.Choice.RunsAlone) || (next.Choice.IsRetry && !wanted[0].Choice.IsRetry);
+        if (isCostly && isNeededElsewhere)
             return;
         next.Tally.Begin(next.Choice);
         tests.Add(next);
+
+        bool Fits(WantedTest each)
+        {
+            if (each.Choice.RunsAlone || !each.Test.Rule.CanShareClusterWith(first))
+                return false;
+            if (isCostly)
+                return first.RestartsNodes || !each.Test.Rule.RestartsNodes;
+            return first.RestartsNodes == each.Test.Rule.RestartsNodes && each.Order == wanted[0].Order && !each.Choice.IsRetry;
+        }
     }
 
     /// <summary>Records the tests of a cluster that has stopped.</summary>
@@ -213,49 +224,48 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         var last = tests[^1];
         last.Tally.Seconds += end.Seconds - (trial?.Earlier.LastOrDefault()?.EndNs / 1e9 ?? 0);
         if (tests.Count == 1)
-            return Add(last.Tally, last.Choice, name, trial, end);
-        var isInvalid = end.Verdict.Validity == Validity.Invalid;
-        var suspects = MayConcernEarlierTests(end.Verdict, trial!) ? tests : isInvalid ? [last] : [];
-        var lines = tests.Select((each, n) => $"\n    {each.Test}: " + (
-            suspects.Contains(each) ? Withdraw(each)
-            : each == last ? Add(last.Tally, last.Choice, name, trial, end)
-            : AddEarlier(each, trial!.Earlier[n], n == 0 ? 0 : trial.Earlier[n - 1].EndNs, end))).ToList();
-        var isBroken = RuleOutcome.From(end.Verdict, end.Result, last.Test.Rule).State == RuleState.Broken && suspects is [_];
-        foreach (var (n, failure) in TrialFailure.AllIn(end.Verdict, episode: null).Index())
+            return Add(last, name, trial, end);
+        var suspects = FindSuspects(tests, end.Verdict, trial!);
+        var lines = tests.Select((each, n) => $"\n    {each.Test}: {AddOrWithdraw(each, n)}").ToList();
+        if (suspects is not [])
         {
-            Record(last.Test, new RuleFailure(last.Test.Rule, name, failure, isBroken && n == 0)
-            {
-                Number = last.Test.Number,
-                Crashes = trial!.Conductor.Processes.Crashes.WithoutImplied(),
-                After = [.. tests[..^1].Select(each => $"{each.Test}")],
-                Suspects = [.. suspects.Select(each => each.Test)],
-            });
+            var isBroken = suspects is [_] && RuleOutcome.From(end.Verdict, end.Result, last.Test.Rule).State == RuleState.Broken;
+            RecordFailures(last.Test, name, trial, end.Verdict, isBroken, [.. suspects.Select(each => each.Test)]);
+            Record(last.Test, trial!.Earlier.SelectMany(each => each.Checks).Concat(trial.CheckOutcomes).OfType<TrialOutcome.Warned>());
         }
 
-        if (suspects is not [])
-            Record(last.Test, trial!.Earlier.SelectMany(each => each.Checks).Concat(trial.CheckOutcomes).OfType<TrialOutcome.Warned>());
         return string.Concat(lines);
 
-        string Withdraw(WantedTest test)
+        string AddOrWithdraw(WantedTest test, int n)
         {
+            if (!suspects.Contains(test))
+                return test == last ? Add(last, name, trial, end) : AddEarlier(test, trial!, n, end);
             test.Tally.Withdraw(test.Choice);
             return $"to be repeated on a new cluster, {end.Verdict.Summary}";
         }
     }
 
-    /// <summary>Whether the checks that run after a cluster has stopped found something that its last test may not have caused.</summary>
-    private static bool MayConcernEarlierTests(Verdict verdict, RuleTrial trial) => verdict.Validity == Validity.Invalid
-        ? trial.HasLastPassed || TrialFailure.CrashesIn(verdict).Any(each => each.ExitCode is null && each.TimeNs < trial.Earlier[^1].EndNs)
-        : RuleOutcome.DoubtAboutAllTests(verdict) is not null;
+    /// <summary>
+    /// Returns the tests of a reused cluster that must run again on new ones. That is all of them if the checks that run after a cluster
+    /// has stopped found something that its last test may not have caused.
+    /// </summary>
+    private static List<WantedTest> FindSuspects(List<WantedTest> tests, Verdict verdict, RuleTrial trial)
+    {
+        if (verdict.Validity != Validity.Invalid)
+            return RuleOutcome.DoubtAboutAllTests(verdict) is null ? [] : tests;
+        var wasLoggedEarlier = TrialFailure.CrashesIn(verdict).Any(each => each.ExitCode is null && each.TimeNs < trial.Earlier[^1].EndNs);
+        return trial.HasLastPassed || wasLoggedEarlier ? tests : [tests[^1]];
+    }
 
     /// <summary>Records a test that was not the last of its cluster, and so has not failed.</summary>
-    private string AddEarlier(WantedTest test, EarlierRuleTest earlier, long startNs, TrialEnd end)
+    private string AddEarlier(WantedTest test, RuleTrial trial, int index, TrialEnd end)
     {
+        var (earlier, startNs) = (trial.Earlier[index], index == 0 ? 0 : trial.Earlier[index - 1].EndNs);
         var result = earlier.Result with { Blockers = end.Result?.Blockers ?? [] };
         var outcome = RuleOutcome.From(result.ToVerdict(), result, test.Test.Rule) with { IsCaseSkipped = SkipsCase(earlier.Checks) };
         test.Tally.Seconds += (earlier.EndNs - startNs) / 1e9;
         test.Tally.Add(test.Choice, outcome);
-        SettleIfUntestable(test.Tally, test.Test, outcome);
+        SettleIfUntestable(test, outcome);
         Record(test.Test, earlier.Checks.Prepend(result.IsSetUp ? new TrialOutcome.Passed() : new TrialOutcome.NotTriggered(outcome.Why)));
         if (test.Tally.Outcome?.State is RuleState.Held or RuleState.Untestable)
             _explaining.Remove(test.Test.Rule);
@@ -279,8 +289,9 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     /// Records a trial with kill -9 instead of the power cut, or with ext4's default options. A violation of the rule is the same finding,
     /// and any other failure is a new one.
     /// </summary>
-    private string AddWeaker(RuleTally tally, string name, TrialChoice choice, TrialEnd end)
+    private string AddWeaker(WantedTest test, string name, TrialEnd end)
     {
+        var (tally, choice, _) = test;
         var outcome = RuleOutcome.From(end.Verdict, end.Result, tally.Rule);
         var hasPassed = end is { Verdict.Validity: not Validity.Invalid, WhyStopped: null, Result: { HasReachedTest: true } result }
             && (result.IsSetUp || result.IsUntestable);
@@ -296,11 +307,11 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     }
 
     /// <param name="trial">Null if its cluster was never created.</param>
-    private string Add(RuleTally tally, TrialChoice choice, string name, RuleTrial? trial, TrialEnd end)
+    private string Add(WantedTest wanted, string name, RuleTrial? trial, TrialEnd end)
     {
-        var (rule, outcome) = (tally.Rule, RuleOutcome.From(end.Verdict, end.Result, tally.Rule));
-        var test = new RuleTest(rule, choice.Number);
-        outcome = outcome with { IsCaseSkipped = SkipsCase(trial?.CheckOutcomes ?? []) };
+        var (tally, choice, test, rule) = (wanted.Tally, wanted.Choice, wanted.Test, wanted.Tally.Rule);
+        var checks = trial?.CheckOutcomes ?? [];
+        var outcome = RuleOutcome.From(end.Verdict, end.Result, rule) with { IsCaseSkipped = SkipsCase(checks) };
         var isCutShort = end.WhyStopped is not null && outcome is { State: RuleState.NotTested, HasCrashed: false };
         if (!choice.IsBaseline && trial?.WhyInconclusive(end) is { } doubt)
         {
@@ -313,29 +324,21 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
             outcome = outcome with { Why = $"{end.WhyStopped}: {outcome.Why}", Blocker = blocker, IsCutShort = true };
         }
 
-        var crashes = trial?.Conductor.Processes.Crashes.WithoutImplied() ?? TriggerClass.None;
         if (tally.Trials == 0 && outcome.State == RuleState.Untestable && trial?.WhyUntestable() is not null)
             tally.Settle(outcome); // All of its cases need this prerequisite.
-        SettleIfUntestable(tally, test, outcome);
+        SettleIfUntestable(wanted, outcome);
         if (trial?.Conductor.Profile is { SnapshotEntries: 0 } profile)
             SettleSnapshotRules(profile);
         if (choice.IsConfirmation)
             _repeated.Add(test);
-        foreach (var (n, failure) in TrialFailure.AllIn(end.Verdict, episode: null).Index())
-        {
-            var isBroken = n == 0 && outcome.State == RuleState.Broken && !choice.IsBaseline;
-            var found = new RuleFailure(rule, name, failure, isBroken) { Number = choice.Number, Crashes = crashes };
-            Record(test, found with { After = [.. trial?.Earlier.Select(each => $"{each.Test}") ?? []] });
-        }
-
-        // One variant may lack a prerequisite that another does not need, so only the tally can declare a rule untestable.
-        TrialOutcome[] others = choice.IsBaseline || end.Verdict.Validity == Validity.Invalid ? []
-            : outcome.State == RuleState.Held ? [new TrialOutcome.Passed()]
-            : [outcome.IsInconclusive ? new TrialOutcome.Inconclusive(outcome.Why) : new TrialOutcome.NotTriggered(outcome.Why)];
-        Record(test, others.Concat(trial?.CheckOutcomes ?? []));
-        if (PowerCutCheck.WhyMissed(trial?.CheckOutcomes ?? []) is { } why)
+        RecordFailures(test, name, trial, end.Verdict, isBroken: outcome.State == RuleState.Broken && !choice.IsBaseline, suspects: []);
+        if (!choice.IsBaseline && end.Verdict.Validity != Validity.Invalid)
+            Record(test, [WithoutFailure(outcome)]);
+        Record(test, checks);
+        if (PowerCutCheck.WhyMissed(checks) is { } why)
             _whyNoPowerCut[rule] = why;
-        if (!(isCutShort && tally.HasOutcomeOf(choice)) && tally.Add(choice, outcome, crashes) && !outcome.HasCrashed)
+        var isIgnored = isCutShort && tally.HasOutcomeOf(choice);
+        if (!isIgnored && tally.Add(choice, outcome, CrashesOf(trial)) && !outcome.HasCrashed)
             _explaining[rule] = name;
         else if (tally.Outcome?.State is RuleState.Held or RuleState.Untestable)
             _explaining.Remove(rule);
@@ -346,11 +349,11 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     /// Gives up a rule that can no longer pass, because one of its cases lacks a prerequisite. Its other cases could still find a bug, so
     /// they run unless clusters are costly.
     /// </summary>
-    private void SettleIfUntestable(RuleTally tally, RuleTest test, RuleOutcome outcome)
+    private void SettleIfUntestable(WantedTest wanted, RuleOutcome outcome)
     {
-        var isWholeCase = test.Case is { } name && tally.Rule.Cases.Count(each => each == name) == 1;
+        var isWholeCase = wanted.Test.Case is { } name && wanted.Tally.Rule.Cases.Count(each => each == name) == 1;
         if (HasCostlyStarts && isWholeCase && replays is null && outcome is { State: RuleState.Untestable, IsRuledOut: false })
-            tally.Settle(outcome);
+            wanted.Tally.Settle(outcome);
     }
 
     /// <summary>Gives up the undecided snapshot rules, because a test has shown that the system takes no snapshots.</summary>
@@ -363,24 +366,45 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     private static bool SkipsCase(IEnumerable<TrialOutcome> checks) =>
         checks.OfType<TrialOutcome.Skipped>().Any(each => each.Waiver == Waivers.DiskFaultMissed.Id);
 
+    private static TriggerClass CrashesOf(RuleTrial? trial) => trial?.Conductor.Processes.Crashes.WithoutImplied() ?? TriggerClass.None;
+
+    /// <remarks>One variant may lack a prerequisite that another does not need, so only the tally can declare a rule untestable.</remarks>
+    private static TrialOutcome WithoutFailure(RuleOutcome outcome) => outcome switch
+    {
+        { State: RuleState.Held } => new TrialOutcome.Passed(),
+        { IsInconclusive: true } => new TrialOutcome.Inconclusive(outcome.Why),
+        _ => new TrialOutcome.NotTriggered(outcome.Why),
+    };
+
     private static TestResult EntryOf(RuleTest test, TrialOutcome outcome) =>
         new(test.Rule.Name, outcome.WithCommand($"rules --rule {test.Rule.Name}")) { Trial = test.Case ?? "optional" };
 
     private void Record(RuleTest test, IEnumerable<TrialOutcome> outcomes) =>
         _entries.AddRange(outcomes.Select(each => (EntryOf(test, each), (RuleFailure?)null)));
 
-    private void Record(RuleTest test, RuleFailure found)
+    /// <param name="isBroken">Whether the rule is to blame for the worst failure.</param>
+    private void RecordFailures(RuleTest test, string name, RuleTrial? trial, Verdict verdict, bool isBroken, RuleTest[] suspects)
     {
-        if (!_writesBack && Triggers.SuggestsWriteBack(found.Failure.Id, found.Crashes))
+        foreach (var (n, failure) in TrialFailure.AllIn(verdict, episode: null).Index())
         {
-            _writesBack = true;
-            _withoutWriteBack.UnionWith(found.Suspects);
-            TallyOf(test.Rule).AllowAnotherCrash(new(test.Number));
-        }
+            if (!_writesBack && Triggers.SuggestsWriteBack(failure.Id, CrashesOf(trial)))
+            {
+                _writesBack = true;
+                _withoutWriteBack.UnionWith(suspects);
+                TallyOf(test.Rule).AllowAnotherCrash(test.Number);
+            }
 
-        _entries.Add((EntryOf(test, new TrialOutcome.Failed(found.Failure.Id, found.Failure.Harm)), found));
-        var all = Recorded.ToList();
-        _entries.RemoveAll(each => each.Failure is { } failure && all.Exists(failure.IsConfirmedBy));
+            var entry = EntryOf(test, new TrialOutcome.Failed(failure.Id, failure.Harm));
+            _entries.Add((entry, new(test.Rule, name, failure, isBroken && n == 0)
+            {
+                Number = test.Number,
+                Crashes = CrashesOf(trial),
+                After = [.. trial?.Earlier.Select(each => $"{each.Test}") ?? []],
+                Suspects = suspects,
+            }));
+            var all = Recorded.ToList();
+            _entries.RemoveAll(each => each.Failure is { } earlier && all.Exists(earlier.IsConfirmedBy));
+        }
     }
 
     private IEnumerable<RuleFailure> Recorded => _entries.Select(each => each.Failure).OfType<RuleFailure>();

@@ -72,14 +72,11 @@ internal sealed class RuleTally(Rule rule)
     public int PassedVariants => _variants.Count(variant => variant.Passed > 0);
 
     /// <summary>Whether the setup of some case has failed twice in the same way, so that more time would hardly help.</summary>
-    public bool IsStuck => _variants.Where(variant => variant.Case is not null).GroupBy(variant => variant.Case)
-        .Any(same => same.All(variant => variant.Passed == 0) && same.Any(variant => variant.SetupFailures.HasRepeated));
+    public bool IsStuck => OpenSetupFailures.Any(failures => failures.HasRepeated);
 
     /// <summary>The last setup failure in a case that has not passed; null if there is none.</summary>
-    public string? FailedSetup => _variants.Where(variant => variant.Case is not null).GroupBy(variant => variant.Case)
-        .Where(same => same.All(variant => variant.Passed == 0))
-        .SelectMany(same => same.Select(variant => variant.SetupFailures.Last))
-        .FirstOrDefault(why => why is not (null or VoteScenarios.OnlyMeasured));
+    public string? FailedSetup =>
+        OpenSetupFailures.Select(failures => failures.Last).FirstOrDefault(why => why is not (null or VoteScenarios.OnlyMeasured));
 
     /// <summary>Whether a test has failed after the decisive action, and no baseline has failed.</summary>
     public bool IsSuspected => _suspicion is { Passed: > 0 } or { Crash: null };
@@ -90,6 +87,11 @@ internal sealed class RuleTally(Rule rule)
     /// <summary>Null before a trial has shown anything.</summary>
     public RuleOutcome? Outcome => _suspicion is { } suspicion ? Broken(suspicion) : _failure ?? _fixed ?? WithoutFailure();
 
+    private IEnumerable<IGrouping<string, Variant>> ByCase => _variants.Where(each => each.Case is not null).GroupBy(each => each.Case!);
+
+    private IEnumerable<SetupFailures> OpenSetupFailures =>
+        ByCase.Where(same => same.All(variant => variant.Passed == 0)).SelectMany(same => same.Select(variant => variant.SetupFailures));
+
     /// <summary>Gives the rule an outcome without further trials.</summary>
     public void Settle(RuleOutcome outcome) => _fixed = outcome;
 
@@ -97,7 +99,7 @@ internal sealed class RuleTally(Rule rule)
     /// <param name="trial">The number of the trial that had failed; null to share the passes among all cases.</param>
     public void WantPasses(int? trial, int passes)
     {
-        Variant[] failed = trial is { } number ? [VariantOf(new(number))] : [.. _variants.DistinctBy(variant => variant.Case)];
+        Variant[] failed = trial is { } number ? [VariantOf(number)] : [.. _variants.DistinctBy(variant => variant.Case)];
         foreach (var variant in failed)
             variant.Wanted = Math.Max(variant.Wanted, (passes + failed.Length - 1) / failed.Length);
         if (trial is { } exact)
@@ -105,12 +107,12 @@ internal sealed class RuleTally(Rule rule)
     }
 
     /// <summary>Counts the passes of a trial's variant. If the trial is not known, all variants count once the rule has passed.</summary>
-    public int PassesOf(int? trial) => trial is { } number ? StandInOf(VariantOf(new(number))).Passes
+    public int PassesOf(int? trial) => trial is { } number ? StandInOf(VariantOf(number)).Passes
         : Outcome is { State: RuleState.Held } or { IsRuledOut: true } ? _variants.Sum(variant => variant.Passes)
         : 0;
 
     /// <summary>The best outcome of the variant of a trial, or that of the rule if there is none.</summary>
-    public RuleOutcome? OutcomeOf(int? trial) => (trial is { } number ? VariantOf(new(number)).Outcome : null) ?? Outcome;
+    public RuleOutcome? OutcomeOf(int? trial) => (trial is { } number ? VariantOf(number).Outcome : null) ?? Outcome;
 
     /// <summary>Skips a case that an earlier sweep of the same validation has passed.</summary>
     public void NotePassedEarlier(string name)
@@ -120,12 +122,12 @@ internal sealed class RuleTally(Rule rule)
     }
 
     /// <summary>Leaves one crash of a variant uncounted, because its next test avoids the likely cause.</summary>
-    public void AllowAnotherCrash(TrialChoice choice) => VariantOf(choice).Untestable--;
+    public void AllowAnotherCrash(int trial) => VariantOf(trial).Untestable--;
 
     /// <summary>Withdraws a test whose reused cluster has failed. It runs again soon, on its own cluster.</summary>
     public void Withdraw(TrialChoice choice)
     {
-        var variant = VariantOf(choice);
+        var variant = VariantOf(choice.Number);
         (variant.Attempts, variant.Running, variant.IsWithdrawn) = (variant.Attempts - 1, variant.Running - 1, true);
     }
 
@@ -133,38 +135,24 @@ internal sealed class RuleTally(Rule rule)
     /// <param name="elapsedShare">The share of the sweep's time limit that has passed.</param>
     public (TrialChoice Choice, int Rank)? Next(double elapsedShare)
     {
-        if (_suspicion is { } suspicion && !CountsFailures)
-        {
-            var isWanted = suspicion.Passed + suspicion.Running < WantedBaselines && suspicion.Attempts < MaxAttempts;
-            return isWanted ? (new TrialChoice(suspicion.Number, IsBaseline: true), -1)
-                : suspicion.Weaker.Running > 0 ? null
-                : suspicion.WantsKill ? (new TrialChoice(suspicion.Number) { IsKill = true }, -1)
-                : suspicion.WantsExt4Defaults ? (new TrialChoice(suspicion.Number) { HasExt4Defaults = true }, -1)
-                : null;
-        }
-
-        var ranked =
-            from variant in _variants
-            let rank = _fixed is null ? RankOf(variant) : null
-            where rank < RepeatRank || (elapsedShare < ShareForRepeats && rank is not null)
-            orderby rank
-            select (new TrialChoice(variant.FirstNumber + (variant.Attempts * rule.Variants))
-            {
-                IsConfirmation = variant.IsWithdrawn,
-                IsRetry = variant.Outcome is { State: not RuleState.Held },
-            }, rank.Value);
-        return ranked.Select(each => ((TrialChoice, int)?)each).FirstOrDefault();
+        if (_suspicion is not null && !CountsFailures)
+            return _suspicion.Next() is { } choice ? (choice, -1) : null;
+        var variant = _variants.MinBy(RankOf)!;
+        if (_fixed is not null || RankOf(variant) is not { } rank || (rank >= RepeatRank && elapsedShare >= ShareForRepeats))
+            return null;
+        var number = variant.FirstNumber + (variant.Attempts * rule.Variants);
+        return (new(number) { IsConfirmation = variant.IsWithdrawn, IsRetry = variant.Outcome is { State: not RuleState.Held } }, rank);
     }
 
     /// <summary>Whether a trial of this variant has finished before.</summary>
-    public bool HasOutcomeOf(TrialChoice choice) => choice.IsBaseline || choice.IsWeaker || VariantOf(choice).Outcome is not null;
+    public bool HasOutcomeOf(TrialChoice choice) => choice.IsBaseline || choice.IsWeaker || VariantOf(choice.Number).Outcome is not null;
 
     public void Begin(TrialChoice choice)
     {
-        var attempts = choice.IsBaseline ? _suspicion! : choice.IsWeaker ? _suspicion!.Weaker : VariantOf(choice);
+        var attempts = choice.IsBaseline ? _suspicion! : choice.IsWeaker ? _suspicion!.Weaker : VariantOf(choice.Number);
         attempts.Attempts++;
         attempts.Running++;
-        VariantOf(choice).IsWithdrawn &= !choice.IsConfirmation;
+        VariantOf(choice.Number).IsWithdrawn &= !choice.IsConfirmation;
     }
 
     /// <summary>Records a trial in which a kill replaced the power cut, or in which the disks had ext4's default options.</summary>
@@ -188,7 +176,7 @@ internal sealed class RuleTally(Rule rule)
         Trials++;
         if (choice.IsBaseline)
             return AddBaseline(choice, outcome);
-        var variant = VariantOf(choice);
+        var variant = VariantOf(choice.Number);
         variant.Running--;
         variant.Passed += outcome.State == RuleState.Held ? 1 : 0;
         variant.Untestable += outcome.State == RuleState.Untestable || outcome.HasCrashed ? 1 : 0;
@@ -226,8 +214,8 @@ internal sealed class RuleTally(Rule rule)
         return true;
     }
 
-    private Variant VariantOf(TrialChoice choice) =>
-        _variants[new RuleTest(rule, choice.Number).Range is > 0 and var range ? rule.Variants + range - 1 : choice.Number % rule.Variants];
+    private Variant VariantOf(int trial) =>
+        _variants[new RuleTest(rule, trial).Range is > 0 and var range ? rule.Variants + range - 1 : trial % rule.Variants];
 
     /// <summary>
     /// Returns the variant that replays a failure. After a fix, another variant of its case may be the one that can be set up.
@@ -289,16 +277,17 @@ internal sealed class RuleTally(Rule rule)
     /// Returns the outcome of a suspected violation. A crash in a baseline may be unrelated, so it clears the rule only if no baseline has
     /// passed.
     /// </summary>
-    private RuleOutcome Broken(Suspicion suspicion) => suspicion.Passed > 0 ? suspicion.Outcome
-        : suspicion.Crash is { } crash
-            ? new(RuleState.FailedEarlier, $"{suspicion.Outcome.Why}; without {rule.DecisiveAction}, {crash.Why}")
-        : new(RuleState.FailedEarlier, $"{suspicion.Outcome.Why} (no test has shown whether that needs {rule.DecisiveAction})");
+    private RuleOutcome Broken(Suspicion suspicion) => suspicion switch
+    {
+        { Passed: > 0 } => suspicion.Outcome,
+        { Crash: { } crash } => new(RuleState.FailedEarlier, $"{suspicion.Outcome.Why}; without {rule.DecisiveAction}, {crash.Why}"),
+        _ => new(RuleState.FailedEarlier, $"{suspicion.Outcome.Why} (no test has shown whether that needs {rule.DecisiveAction})"),
+    };
 
     /// <summary>Each case has the best outcome of its variants, and the rule has the worst of its cases.</summary>
     private RuleOutcome? WithoutFailure()
     {
-        var cases = _variants.Where(variant => variant.Case is not null).GroupBy(variant => variant.Case!)
-            .Select(same => (Name: Rule.DescribeCase(same.Key), Outcome: BestOf([.. same.Select(variant => variant.Outcome)])))
+        var cases = ByCase.Select(same => (Name: Rule.DescribeCase(same.Key), Outcome: BestOf([.. same.Select(each => each.Outcome)])))
             .OrderBy(each => each.Outcome == PassedEarlier).ToList();
         if (cases.All(each => each.Outcome is null))
             return null;
@@ -384,12 +373,21 @@ internal sealed class RuleTally(Rule rule)
         /// <summary>Null until a trial with a kill has reached the test.</summary>
         public bool? FailsAfterKill { get; set; }
 
-        public bool WantsKill => fault > TriggerClass.Restart && FailsAfterKill is null && Weaker.Attempts - Weaker.Running < FewAttempts;
-
-        public bool WantsExt4Defaults => FailsAfterKill is false && Ext4.IsWanted;
-
         public bool IsDecided =>
             !WantsKill && !WantsExt4Defaults && (Passed >= WantedBaselines || (Attempts >= MaxAttempts && Running == 0));
+
+        private bool WantsKill => fault > TriggerClass.Restart && FailsAfterKill is null && Weaker.Attempts - Weaker.Running < FewAttempts;
+
+        private bool WantsExt4Defaults => FailsAfterKill is false && Ext4.IsWanted;
+
+        public TrialChoice? Next()
+        {
+            if (Passed + Running < WantedBaselines && Attempts < MaxAttempts)
+                return new(number, IsBaseline: true);
+            if (Weaker.Running > 0 || !(WantsKill || WantsExt4Defaults))
+                return null;
+            return new(number) { IsKill = WantsKill, HasExt4Defaults = WantsExt4Defaults };
+        }
     }
 }
 
@@ -412,6 +410,13 @@ internal sealed record TrialChoice(int Number, bool IsBaseline = false)
     /// <summary>Whether an earlier test of its variant was not set up. It then starts on a new cluster.</summary>
     public bool IsRetry { get; init; }
 
-    /// <summary>Whether it investigates a failure, and so has its cluster to itself.</summary>
-    public bool RunsAlone => IsBaseline || IsWeaker || IsConfirmation;
+    /// <summary>How it investigates a failure, for the name of its trial; null if it does not.</summary>
+    public string? Purpose => IsBaseline ? "baseline"
+        : IsKill ? "kill"
+        : HasExt4Defaults ? "ext4"
+        : IsConfirmation ? "alone"
+        : null;
+
+    /// <summary>Whether it has its cluster to itself.</summary>
+    public bool RunsAlone => Purpose is not null;
 }

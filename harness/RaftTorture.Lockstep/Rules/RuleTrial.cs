@@ -90,7 +90,7 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
             throw new FindingException(OneLeaderCheck.TwoLeaders, sentence);
     }
 
-    public override string? WhyUntestable() => _test.Rule.WhyUntestable(Conductor.Abilities) ?? _test.Rule.WhyUntestable(Conductor.Profile);
+    public override string? WhyUntestable() => _test.Rule.WhyUntestable(Conductor);
 
     protected override void RunScenario()
     {
@@ -104,9 +104,7 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
 
             // A new cluster gives a better chance after a failed setup, so only a replay and a system with costly starts keep theirs.
             var mayGoOn = HasLastPassed || (isSound && _passedFinalChecks && (IsBeforeOwnRule || c.Profile.Cost.HasCostlyStarts));
-            var isIntact = c.QuorumProblem is null && c.All.All(node => node.Membership == Membership.Voter);
-            var next = mayGoOn ? _planned.ElementAtOrDefault(Earlier.Count + 1) ?? (isIntact ? AskForNext?.Invoke() : null) : null;
-            if (next is null)
+            if (!mayGoOn || NextTest() is not { } next)
                 break;
             Earlier.Add(new(_test, Situation!, [.. CheckOutcomes], c.Cluster.ElapsedNs));
             (_test, _missing, _ruledOut, _isToBlame, Situation, HasBegun, HasLastPassed) = (next, null, null, null, null, false, false);
@@ -117,6 +115,14 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
 
         if (IsBeforeOwnRule)
             Situation = NotSetUp($"the earlier test {_test} did not pass: {Situation!.Summary}");
+    }
+
+    private RuleTest? NextTest()
+    {
+        if (IsBeforeOwnRule)
+            return _planned[Earlier.Count + 1];
+        var isIntact = Conductor.QuorumProblem is null && Conductor.All.All(node => node.Membership == Membership.Voter);
+        return isIntact ? AskForNext?.Invoke() : null;
     }
 
     private void RunTest()
@@ -160,7 +166,8 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
             Conductor.StatusLag.During(needsTerms ? Conductor.Profile.StatusLagNs : 0, () => _test.Rule.Scenario(this));
             if (!TakesDecisiveAction)
                 return new(IsSetUp: true, $"set up without {_test.Rule.DecisiveAction}");
-            SetupFailedException.Require(_missing is null, _missing ?? "");
+            if (_missing is not null)
+                return NotSetUp(_missing);
             if (_test.Rule.RestartsNodes && PowerCutCheck.WaiveIfMissed(Conductor) is { } prerequisite)
                 RuleOut(prerequisite);
             if (_ruledOut is not null)
@@ -171,13 +178,10 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
             SetupFailedException.Require(
                 _observations.Count > 0 && hasControl, "the test did not confirm its setup, or ran no control experiment");
             var controls = string.Join("; ", _controls.DefaultIfEmpty("none"));
-            var evidence = $"{string.Join("; ", _observations)}. Control experiment: {controls}";
-            return new(IsSetUp: true, evidence);
+            return new(IsSetUp: true, $"{string.Join("; ", _observations)}. Control experiment: {controls}");
         }
         catch (SetupFailedException failed)
         {
-            if (failed.Message == _missing)
-                return NotSetUp(_missing);
             if (failed.LacksPrerequisite)
                 return Untestable(failed.Message); // A missing prerequisite is not an event, so the timeline omits it.
             Conductor.AddToTimeline($"The scenario ends here: {failed.Message}.");

@@ -6,11 +6,8 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// <remarks>A transfer that never completes is only a warning. The final checks require the follower to catch up afterwards.</remarks>
 internal sealed class SlowTransfer(EpisodeRun run, bool isDiskSlow)
 {
-    public static readonly CheckDefinition Definition = new(
-        "slow-transfer", "whether a slow transfer completes", stallTitle: "A follower never catches up while its link or disk is slow")
-    {
-        NeedsFailOn = true,
-    };
+    public static readonly CheckDefinition Definition = CheckDefinition.Optional(
+        "slow-transfer", "whether a slow transfer completes", "A follower never catches up while its link or disk is slow");
 
     private const int StateBytes = 600_000;
 
@@ -60,8 +57,9 @@ internal sealed class SlowTransfer(EpisodeRun run, bool isDiskSlow)
 
         var seconds = $"{elections * _c.Profile.ElectionNs / 1e9:0.#} s";
         var outcome = $"{_node} received {LargeState.Format(traffic.ReceivedBytes)} in {seconds} ({elections} election timeouts)"
-            + $" for a state of {LargeState.Format(StateBytes)}"
-            + (!_c.Profile.IsAppliedComparable ? "" : $", and {(_node.Applied >= index ? "caught" : "did not catch")} up");
+            + $" for a state of {LargeState.Format(StateBytes)}";
+        if (_c.Profile.IsAppliedComparable)
+            outcome += _node.Applied >= index ? ", and caught up" : ", and did not catch up";
         run.End(outcome);
         _c.Clients.AbandonAll();
         if (IsOver())

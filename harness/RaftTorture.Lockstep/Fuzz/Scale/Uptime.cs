@@ -13,11 +13,8 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// </remarks>
 internal sealed partial class Uptime(EpisodeRun run)
 {
-    public static readonly CheckDefinition Definition = new(
-        "clock-jump", "whether the cluster survives a jump of all clocks", stallTitle: "The cluster does not survive a jump of all clocks")
-    {
-        NeedsFailOn = true,
-    };
+    public static readonly CheckDefinition Definition = CheckDefinition.Optional(
+        "clock-jump", "whether the cluster survives a jump of all clocks", "The cluster does not survive a jump of all clocks");
 
     /// <summary>The largest step after which a stall is a finding.</summary>
     public const int SmallStepSeconds = 60;
@@ -59,11 +56,13 @@ internal sealed partial class Uptime(EpisodeRun run)
 
     private Member[] Running => Array.FindAll(_c.All, node => node.IsPresent);
 
+    private Member? Leader => ClusterActions.LeaderAmong(Running);
+
     /// <summary>Ages an idle cluster past a day, changes its leader, and restarts the old one.</summary>
     public void AgeIdle() => Run(run.Start.StepSeconds, () =>
     {
         AgeTo(Day + Hour);
-        Restart(ChangeLeader());
+        Restart(ChangeLeader().Old);
     });
 
     /// <summary>Ages a cluster past a day while a follower is down. That follower then returns, and the leader changes.</summary>
@@ -93,7 +92,7 @@ internal sealed partial class Uptime(EpisodeRun run)
             _c.AddToTimeline($"{node} is connected again.");
         AllowBackoff(node, outageSeconds, () => CatchUpCheck.Require(_c, _c.Stabilize()));
         var (old, cutOffNs) = (_c.Stabilize(), _c.All.Max(each => each.ClockNs));
-        AllowBackoff(node, outageSeconds, () => old = ChangeLeader());
+        AllowBackoff(node, outageSeconds, () => old = ChangeLeader().Old);
         Restart(old);
 
         // If the election had to wait for a backoff, the old leader has had a long outage too.
@@ -107,7 +106,7 @@ internal sealed partial class Uptime(EpisodeRun run)
         AgeTo(26 * Day);
         ChangeLeader();
         AgeTo(51 * Day);
-        Restart(ChangeLeader());
+        Restart(ChangeLeader().Old);
     });
 
     /// <summary>Changes the leader many times, and watches for leaks. Each change also closes connections.</summary>
@@ -117,11 +116,11 @@ internal sealed partial class Uptime(EpisodeRun run)
         var first = run.Leader;
         new RepeatedFailures(run).DropProposals();
         _startNs = _c.Cluster.ElapsedNs;
-        if (TryChangeLeader(out _) && _c.TryMakeLeader(first))
+        if (ChangeLeader().HasChanged && _c.TryMakeLeader(first))
             _c.AddToTimeline($"{first} leads again, and acknowledges a write.");
         while (elections < LeakCheck.MinSamples || (leaks.NeedsMoreSamples && !IsOutOfTime))
         {
-            if (!TryChangeLeader(out _))
+            if (!ChangeLeader().HasChanged)
                 run.GiveUp("three voters or a leadership transfer, but the cluster has dropped a voter");
             leaks.Sample(++elections);
         }
@@ -147,7 +146,7 @@ internal sealed partial class Uptime(EpisodeRun run)
     /// <summary>Whether the clients' token may have expired, which the target file saves only once.</summary>
     /// <remarks>An expired token between nodes can cause the same error. It is the cause if the nodes report no leader.</remarks>
     private bool MayClientsBeLockedOut() => _steps > 0 && AuthenticationError().IsMatch(Clients.ErrorText(_c.Clients.LastFailed) ?? "")
-        && (ClusterActions.LeaderAmong(Running) is not null || Running.All(node => _c.Cluster.AskRole(node.Name) is null));
+        && (Leader is not null || Running.All(node => _c.Cluster.AskRole(node.Name) is null));
 
     /// <summary>Runs a script and the final checks, whose failures a jump may explain too.</summary>
     private void Run(int stepSeconds, Action script)
@@ -264,7 +263,7 @@ internal sealed partial class Uptime(EpisodeRun run)
     /// <summary>Ages the cluster in doubling jumps, by the length of the outage or until the node catches up. Then retries.</summary>
     private bool SucceedsAfterBackoff(Member node, long outageSeconds, Action actions)
     {
-        var leader = ClusterActions.LeaderAmong(Running);
+        var leader = Leader;
         var (term, applied, endSeconds) = (leader?.Term, leader?.Applied, AgeSeconds + outageSeconds);
         var wasBehind = !(node.Applied >= applied);
         try
@@ -306,7 +305,7 @@ internal sealed partial class Uptime(EpisodeRun run)
     /// <returns>Whether there is a leader afterwards.</returns>
     private bool Step(long seconds)
     {
-        var leader = ClusterActions.LeaderAmong(Running);
+        var leader = Leader;
         (_steps, AgeSeconds, _jumpSeconds) = (_steps + 1, AgeSeconds + seconds, Math.Max(_jumpSeconds, seconds));
         AllowExits();
 
@@ -326,8 +325,7 @@ internal sealed partial class Uptime(EpisodeRun run)
 
         _c.Network.Lose([.. _c.Network.Held.Where(burst => _c.Named(burst.To).IsIsolated)]);
         RequireRunning();
-        return ClusterActions.LeaderAmong(Running) is not null
-            || _c.Elapse(Running, 2 * LongestTimeout, () => ClusterActions.LeaderAmong(Running) is not null);
+        return Leader is not null || _c.Elapse(Running, 2 * LongestTimeout, () => Leader is not null);
     }
 
     private void AllowExits()
@@ -342,20 +340,13 @@ internal sealed partial class Uptime(EpisodeRun run)
             throw new FindingException(Definition.Symptoms.Single(), $"{node} exited");
     }
 
-    /// <returns>The old leader, which has caught up with the new one.</returns>
-    private Member ChangeLeader()
-    {
-        TryChangeLeader(out var old);
-        return old;
-    }
-
-    /// <returns>False if the cluster has dropped a voter, and the leader of the remaining two stays.</returns>
-    private bool TryChangeLeader(out Member old)
+    /// <returns>The old leader, which has caught up. It stays the leader if the cluster has dropped a voter.</returns>
+    private (Member Old, bool HasChanged) ChangeLeader()
     {
         ShutDownRemoved();
         if (_c.All.Any(node => node.Membership == Membership.Learner))
             Voters.AwaitReturn(_c);
-        old = ClusterActions.LeaderAmong(_c.All) ?? _c.Stabilize();
+        var old = ClusterActions.LeaderAmong(_c.All) ?? _c.Stabilize();
         if (Voters.Among(_c, _c.Others(old)).Length > 1)
         {
             _c.Network.Lose([old], _c.All);
@@ -365,12 +356,12 @@ internal sealed partial class Uptime(EpisodeRun run)
                 _c.AddToTimeline($"{old} is cut off, and {successor} acknowledges a write. {old} is then connected again.");
             _c.Stabilize();
             if (successor is not null)
-                return true;
+                return (old, true);
         }
 
         var hasChanged = Voters.Among(_c, _c.Others(old)) is [var other, ..] && _c.TryMakeLeader(other);
         _c.AddToTimeline($"The remaining voters need {old} for a majority. {(hasChanged ? "Another one takes over" : "It still leads")}.");
-        return hasChanged;
+        return (old, hasChanged);
     }
 
     /// <summary>Shuts down the nodes that the cluster has removed, whose elections would disrupt it (thesis, section 4.2.3).</summary>
