@@ -6,7 +6,7 @@ command: [dotnet, "{here}/bin/{version:1.12.3}/KommanderStore.dll", --address, "
 directory: "{data}"
 ports: {client: 8080, peer: 8082}
 ready: {port: client, path: /status}
-leader: {path: /status, when: {json: /role, is: leader}, term: /term, applied: /applied}
+leader: {path: /status, when: {json: /role, is: leader}, term: /term, applied: /applied, snapshot: /snapshot, voters: /members}
 
 read:
   request: GET /keys/{key}
@@ -40,5 +40,10 @@ cas:
     - {status: 307, then: redirect}
     - {status: 503, matches: no leader, then: fail}
 
+# The library forwards a write only from a node that has no replica of the partition.
 operator:
   transfer: [curl, -sSfL, -X, POST, "http://{ip}:{port.client}/leader/{member.peer}"]
+  snapshot: [curl, -sSf, -X, POST, "http://{ip}:{port.client}/snapshot"]
+  # A member leaves and joins by itself, and the library promotes it.
+  remove: {signal: SIGHUP}
+  join: [--start, join]
