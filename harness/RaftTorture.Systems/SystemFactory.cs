@@ -1,9 +1,7 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
@@ -198,17 +196,8 @@ public sealed record SystemContext(Plan Plan)
     /// <summary>Identifies the run. Contains only characters that are valid in file names.</summary>
     public string RunId { get; init; } = "";
 
-    /// <summary>The values saved during setup. Both versions of a system in one cluster share them.</summary>
-    internal ConcurrentDictionary<string, string> Saved { get; } = new();
-
-    /// <summary>Omits secrets from the results of operations. Both versions share it.</summary>
-    internal ResponseSecrets Responses { get; } = new();
-
-    /// <summary>The number of each process's last request. Both versions share it.</summary>
-    internal ConcurrentDictionary<ProcessId, long> Requests { get; } = new();
-
-    /// <summary>How often each node was replaced by an empty one. Both versions share it.</summary>
-    internal ConcurrentDictionary<string, int> Replacements { get; } = new();
+    /// <summary>Both versions of a system in one cluster share these values.</summary>
+    internal RunWords Words { get; } = new();
 
     /// <summary>What the plan's workload stores in a key.</summary>
     public ValueShape ValueShape => WorkloadValueShapes.Of(Plan.Workload);

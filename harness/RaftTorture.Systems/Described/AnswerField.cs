@@ -15,47 +15,25 @@ internal sealed partial record AnswerField(string Location, string Value)
     /// Lists every element of a JSON response. For other text, lists the whole body if it is one short line, and each name-value pair, such
     /// as <c>term: 3</c>.
     /// </summary>
-    public static List<AnswerField> AllIn(HttpOutcome.Answered answer)
-    {
-        try
-        {
-            using var document = JsonDocument.Parse(answer.Body);
-            return [.. PartsOf(document.RootElement, "").Take(MaxFields)];
-        }
-        catch (Exception notJson) when (notJson is JsonException or InvalidOperationException)
-        {
-            var line = answer.Body.Trim();
-            AnswerField[] whole = line.Length is > 0 and <= MaxLineLength && !line.Contains('\n') ? [new(Extraction.Body, line)] : [];
-            return
-            [
-                .. whole,
-                .. NamedValue().Matches(answer.Body).Take(MaxFields).Select(pair => new AnswerField(
-                    $@"\b{Regex.Escape(pair.Groups["name"].Value)}\s*[:= ]\s*""?{ValueGroup}", pair.Groups["value"].Value)),
-            ];
-        }
-    }
-
-    /// <summary>Parses a location in the syntax of target files.</summary>
-    public static Extraction Parse(string location, bool isBase64 = false) => location switch
-    {
-        Extraction.Body => new(null, null, isBase64),
-        "" or ['/', ..] => new(JsonPointer.Parse(location), null, isBase64),
-        _ when location.Split(' ') is ["header", var name] => new(null, null, isBase64) { Header = name },
-        _ => new(null, new Regex(location, RegexOptions.CultureInvariant, TimeSpan.FromSeconds(1)), isBase64),
-    };
+    public static List<AnswerField> AllIn(HttpOutcome.Answered answer) =>
+        JsonText.Read(answer.Body, root => PartsOf(root, "").Take(MaxFields).ToList()) ?? AllInText(answer.Body);
 
     /// <summary>A regular expression that matches responses with this value at a location other than a JSON pointer.</summary>
     public static string PatternFor(string location, string value) => location == Extraction.Body
         ? $@"^\s*{Regex.Escape(value)}\s*$"
         : location.Replace(ValueGroup, $@"{Regex.Escape(value)}(?![\w.])", StringComparison.Ordinal);
 
+    private static List<AnswerField> AllInText(string body)
+    {
+        var line = body.Trim();
+        AnswerField[] whole = line.Length is > 0 and <= MaxLineLength && !line.Contains('\n') ? [new(Extraction.Body, line)] : [];
+        var pairs = NamedValue().Matches(body).Take(MaxFields).Select(pair => new AnswerField(
+            $@"\b{Regex.Escape(pair.Groups["name"].Value)}\s*[:= ]\s*""?{ValueGroup}", pair.Groups["value"].Value));
+        return [.. whole, .. pairs];
+    }
+
     private static IEnumerable<AnswerField> PartsOf(JsonElement element, string pointer)
     {
-        var own = element.ValueKind switch
-        {
-            JsonValueKind.True or JsonValueKind.False => element.GetRawText(),
-            _ => element.ToString(),
-        };
         var inner = element.ValueKind switch
         {
             JsonValueKind.Object => element.EnumerateObject()
@@ -63,7 +41,7 @@ internal sealed partial record AnswerField(string Location, string Value)
             JsonValueKind.Array => element.EnumerateArray().SelectMany((item, index) => PartsOf(item, $"{pointer}/{index}")),
             _ => [],
         };
-        return element.ValueKind == JsonValueKind.Null ? [] : inner.Prepend(new(pointer, own));
+        return element.ValueKind == JsonValueKind.Null ? [] : inner.Prepend(new(pointer, JsonPointer.Text(element)));
     }
 
     [GeneratedRegex(@"(?<![\w.-])(?=(?<name>[A-Za-z_][\w.-]*(\{[^}\n]*\})?)[ \t]*[:= ][ \t]*""?" + ValueGroup + ")")]
@@ -75,5 +53,5 @@ internal sealed record ProposedCondition(int? Status = null, string? Json = null
 {
     public Condition ToCondition() => new(
         Status is { } status ? [status] : [], Json is null ? null : JsonPointer.Parse(Json), Is,
-        Matches is null ? null : new Regex(Matches, RegexOptions.CultureInvariant, TimeSpan.FromSeconds(1)));
+        Matches is null ? null : Extraction.ParsePattern(Matches));
 }

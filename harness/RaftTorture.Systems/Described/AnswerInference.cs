@@ -200,7 +200,7 @@ internal static partial class AnswerInference
             .Select(field => field.Location).Where(location => location != "").Prepend(Extraction.Body).Append(pattern);
         return locations.FirstOrDefault(IsRight) is { } found ? (found, isBase64) : null;
 
-        bool IsRight(string location) => reads.All(read => AnswerField.Parse(location, isBase64).From(read.Answer) == read.Value);
+        bool IsRight(string location) => reads.All(read => Extraction.Parse(location, isBase64).From(read.Answer) == read.Value);
     }
 
     /// <returns>The location at which each response names a different node; empty for the Location header; null if there is none.</returns>
@@ -214,7 +214,7 @@ internal static partial class AnswerInference
             .Select(field => field.Location == "" ? Extraction.Body : field.Location);
         var headers = kind[0].Answer.Headers?.Select(header => $"header {header.Key}").Where(name => LeaderWord().IsMatch(name)) ?? [];
         return fields.Concat(headers).Append(@"\d+\.\d+\.\d+\.\d+")
-            .FirstOrDefault(location => kind.All(each => IsOther(each, AnswerField.Parse(location).From(each.Answer))));
+            .FirstOrDefault(location => kind.All(each => IsOther(each, Extraction.Parse(location).From(each.Answer))));
 
         bool IsOther(Exchange each, string? named) => RedirectResolver.NodeOf(named, all) is { } node && node != each.Node;
     }

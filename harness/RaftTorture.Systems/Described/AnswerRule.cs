@@ -184,7 +184,7 @@ internal sealed record InterpretedAnswer(Completion? Completion, string? Elsewhe
 
     /// <summary>The text at the rule's location, or the whole body if it has none.</summary>
     private static string? ValueIn(HttpOutcome.Answered answer, AnswerRule rule) =>
-        (rule.Value ?? new Extraction(null, null, false)).From(answer);
+        (rule.Value ?? Extraction.Parse(Extraction.Body)).From(answer);
 
     private static Completion TransactionResult(string? text, Operation operation, string words)
     {

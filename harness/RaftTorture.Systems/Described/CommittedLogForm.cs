@@ -40,18 +40,7 @@ internal sealed record CommittedLogForm(int Port, TextTemplate Path, JsonPointer
     private long? NumberOf(string entry, long counted) => Index is null ? counted : ReportedNumber.Parse(Index.From(entry));
 
     /// <summary>Each entry as a text: its JSON, or the content of a string without quotes.</summary>
-    private string[]? List(string body)
-    {
-        try
-        {
-            using var list = JsonDocument.Parse(Entries is null ? body : Entries.In(body) ?? "null");
-            return list.RootElement.ValueKind == JsonValueKind.Array
-                ? [.. list.RootElement.EnumerateArray().Select(entry => entry.ValueKind == JsonValueKind.String ? entry.GetString()! : entry.GetRawText())]
-                : null;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
+    private string[]? List(string body) => JsonText.Read(
+        Entries is null ? body : Entries.In(body) ?? "null",
+        list => list.ValueKind == JsonValueKind.Array ? list.EnumerateArray().Select(JsonPointer.Text).ToArray() : null);
 }

@@ -91,8 +91,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     {
         if (target.Image is null)
             return target.Containers.Compose is not null;
-        var node = new NodeEndpoint("n1", IPAddress.Loopback, "/data");
-        var files = NodeWords.Fill(target.Command, target, node, [node]).Take(2).Where((word, index) => index == 0 || word.StartsWith('/'));
+        var files = Example(target.Command, target).Take(2).Where((word, index) => index == 0 || word.StartsWith('/'));
         return target.Command.IsEmpty || files.Any(file => ExternalProgram.Locate(file) is null);
     }
 
@@ -125,8 +124,8 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
             .Union(!target.ClientPerformsOperations || !target.ClientHasRegisters ? []
                 : target.CasKeys == CasKeySupport.None ? [Functions.Write]
                 : [Functions.Write, Functions.Cas])
-            .Union(target.ClientHasTransactions ? [Functions.Txn] : [])
-            .Union(target.ClientDeletes ? [OptionalOperations.Delete] : [])
+            .Union(target.ClientHas(Functions.Txn) ? [Functions.Txn] : [])
+            .Union(target.ClientHas(Functions.Delete) ? [OptionalOperations.Delete] : [])
             .Union(target.DetectsDuplicates ? [OptionalOperations.Resend] : [])
             .Union(CreatesInOneRequest ? [OptionalOperations.Create] : [])
             .Except(Hooks?.OpenClient is null ? [] : [OptionalOperations.Delete, OptionalOperations.Resend, OptionalOperations.Create])
@@ -145,7 +144,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     public SystemImage Image => new(target.Image) { Needs = target.Files, Settings = target.Containers, Here = target.Here };
 
     public bool TellsStatus =>
-        target.Leader is not null || target.ClientTellsLeader || LogsStatus || Hooks?.ObserveAsync is not null;
+        target.Leader is not null || target.ClientHas("leader") || LogsStatus || Hooks?.ObserveAsync is not null;
 
     public bool LogsStatus => _loggedLeader is not null;
 
@@ -158,7 +157,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
     public bool MayInferLeader => !TellsStatus && Hooks is null;
 
-    public bool TellsClock => target.Clock is not null || target.ClientTellsClock;
+    public bool TellsClock => target.Clock is not null || target.ClientHas("clock");
 
     public int? Voters => target.Voters;
 
@@ -166,10 +165,10 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
     /// <remarks>A local read returns a register, so it cannot be used with a workload that has its own operations.</remarks>
     public bool HasLocalReads =>
-        (target.LocalRead is not null || target.ClientReadsLocally)
+        (target.LocalRead is not null || target.ClientHas("local-read"))
         && target.WorkloadOperations.All(each => each.Syntax.Workload != target.Run.Workload);
 
-    public bool HasDigests => target.Digest is not null || target.ClientTellsDigest;
+    public bool HasDigests => target.Digest is not null || target.ClientHas("digest");
 
     public bool HasOperator => true;
 
@@ -228,10 +227,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
             [
                 .. command.Skip(1),
                 .. NodeWords.Fill(target.Arguments, target, endpoint, all),
-                // A returning node cannot join through itself, so it is listed last and joins through the first of the others.
-                .. joins ? NodeWords.Fill(target.Operator.GetValueOrDefault(OperatorCommands.Join, target.Join), target, endpoint, [.. all.Where(other => other != endpoint), endpoint])
-                    : endpoint.Node != all[0].Node ? NodeWords.Fill(target.Join, target, endpoint, all)
-                    : [],
+                .. JoinArguments(),
                 .. moreArguments.Select(argument => NodeArgument.For(argument, endpoint.DataDirectory)),
             ])
         {
@@ -240,6 +236,16 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
             HasEmptyInput = target.HasEmptyInput,
             Environment = Backtraces.SetItems(target.Environment.Select(each => KeyValuePair.Create(each.Key, each.Value.Fill(words)))),
         };
+
+        IEnumerable<string> JoinArguments()
+        {
+            if (!joins)
+                return endpoint.Node == all[0].Node ? [] : NodeWords.Fill(target.Join, target, endpoint, all);
+
+            // A returning node cannot join through itself, so it is listed last and joins through the first of the others.
+            var arguments = target.Operator.GetValueOrDefault(OperatorCommands.Join)?.Arguments ?? target.Join;
+            return NodeWords.Fill(arguments, target, endpoint, [.. all.Where(other => other != endpoint), endpoint]);
+        }
     }
 
     public async Task<bool> IsReadyAsync(NodeEndpoint endpoint, CancellationToken cancellation) => target.Ready.Path is not null
@@ -255,7 +261,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     public bool Shows(TriggerCondition condition) => condition switch
     {
         TriggerCondition.LeaderElected => TellsStatus,
-        TriggerCondition.FollowerBehind => target.ClientTellsLeader || target.Leader?.Applied is not null,
+        TriggerCondition.FollowerBehind => target.ClientHas("leader") || target.Leader?.Applied is not null,
         TriggerCondition.WriteInFlight => true,
         _ => false,
     };
@@ -311,7 +317,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     public async Task<(NodeStatus Status, ReportedMembers? Members)?> AskStatusAsync(
         NodeEndpoint endpoint, CancellationToken cancellation, bool isIdle = false)
     {
-        var status = target.ClientTellsLeader ? await QueryOf(endpoint).AskAsync(cancellation)
+        var status = target.ClientHas("leader") ? await QueryOf(endpoint).AskAsync(cancellation)
             : target.Leader is { } leader ? await AskPageAsync(endpoint, leader, isIdle, cancellation)
             : null;
 
@@ -324,7 +330,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
     public async Task<DateTimeOffset?> ReadClockAsync(NodeEndpoint endpoint, CancellationToken cancellation)
     {
-        if (target.ClientTellsClock)
+        if (target.ClientHas("clock"))
             return await AskProgramAsync(endpoint, ClientProgramProtocol.Clock, ClockReadingForm.Parse, cancellation);
         if (target.Clock is not { } clock
             || await _questions.GetAsync(endpoint, clock.Port, clock.Path.Fill(WordsOf(endpoint)), cancellation) is not { } answer)
@@ -339,7 +345,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
     public async Task<StateDigest?> ReadDigestAsync(NodeEndpoint endpoint, CancellationToken cancellation)
     {
-        if (target.ClientTellsDigest)
+        if (target.ClientHas("digest"))
             return await AskProgramAsync(endpoint, ClientProgramProtocol.Digest, ParseDigest, cancellation);
         if (target.Digest is not { } digest
             || await digest.Request.AskAsync(_longQuestions, endpoint, WordsOf(endpoint), cancellation) is not { } answer)
@@ -417,14 +423,10 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
             client.Dispose();
     }
 
-    private static RunWords RunOf(SystemContext context) => new()
+    private static RunWords RunOf(SystemContext context) => context.Words with
     {
         Workload = context.Plan.Workload,
         SharedDirectory = context.RunDirectory is { } run ? Path.Combine(run, "shared") : null,
-        Saved = context.Saved,
-        Responses = context.Responses,
-        Requests = context.Requests,
-        Replacements = context.Replacements,
     };
 
     private async Task<NodeStatus?> ObserveAsync(NodeEndpoint endpoint, bool isIdle, CancellationToken cancellation) =>
@@ -571,31 +573,29 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     /// </summary>
     private static Installation InstallationOf(TargetFile target)
     {
-        var node = new NodeEndpoint("n1", IPAddress.Loopback, "/data");
-        var files = NodeWords.Fill(target.Command, target, node, [node]).Take(2)
+        var files = Example(target.Command, target).Take(2)
             .Where((word, index) => index == 0 || word.StartsWith($"{target.Here}/", StringComparison.Ordinal));
-        return new Installation(target.Name, [.. files], [.. NodeWords.Fill(target.VersionCommand, target, node, [node])], target.Install);
+        return new Installation(target.Name, [.. files], [.. Example(target.VersionCommand, target)], target.Install);
     }
 
     /// <summary>The programs of nodes and clients, the files among their arguments, the Compose file and the schemas.</summary>
     private static IEnumerable<string> FilesOf(TargetFile target)
     {
-        var node = new NodeEndpoint("n1", IPAddress.Loopback, "/data");
         var words = new[] { target.Command, target.Client }.SelectMany(command =>
-            NodeWords.Fill(command, target, node, [node], ("process", "0"))
-                .Select((word, index) => index == 0 ? ExternalProgram.Locate(word) : word.Split('=')[^1]));
+            Example(command, target).Select((word, index) => index == 0 ? ExternalProgram.Locate(word) : word.Split('=')[^1]));
         return words.Concat(target.Files).Concat(target.Containers.Compose?.Files ?? []).Concat(target.Proto?.Paths ?? []).OfType<string>()
             .Where(path => !path.StartsWith("/dev/", StringComparison.Ordinal) && File.Exists(path) && new FileInfo(path).Length > 0);
     }
+
+    private static IEnumerable<string> Example(ImmutableArray<Argument> command, TargetFile target) =>
+        NodeWords.Fill(command, target, NodeWords.ExampleNode, [NodeWords.ExampleNode], ("process", "0"));
 
     /// <summary>
     /// Makes the path of a program absolute, because it is relative to the harness's directory and the node may start in another.
     /// </summary>
     private static string Located(string program) => program.Contains('/') && File.Exists(program) ? Path.GetFullPath(program) : program;
 
-    private RoleQuery QueryOf(NodeEndpoint endpoint) => _roles.GetOrAdd((endpoint.Node, endpoint.Address), _ => RoleQueryOf(endpoint));
-
-    private RoleQuery RoleQueryOf(NodeEndpoint endpoint) =>
+    private RoleQuery QueryOf(NodeEndpoint endpoint) => _roles.GetOrAdd((endpoint.Node, endpoint.Address), _ =>
         new([.. NodeWords.Fill(target.Client, target, endpoint, _all ?? [endpoint], ("process", "status"))],
             endpoint.Node, _clientErrorOutput)
         {
@@ -603,7 +603,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
             Nodes = _all ?? [endpoint],
             Monitor = _monitor,
             HasVoters = Takes(FaultKind.Membership) ? text => MemberListReader.NamesNodes(text ?? "", _all ?? [], needsAll: true) : null,
-        };
+        });
 
     private IReadOnlyDictionary<string, string> WordsOf(NodeEndpoint endpoint) => NodeWords.Of(target, endpoint, _all ?? [endpoint]);
 }
@@ -616,10 +616,3 @@ internal sealed record CodeHooks(
     ImmutableArray<string> Operations,
     Func<NodeEndpoint, IReadOnlyList<NodeEndpoint>, IClient>? OpenClient,
     Func<NodeEndpoint, IReadOnlyList<NodeEndpoint>, CancellationToken, Task<NodeStatus?>>? ObserveAsync);
-
-internal static class CasKeySupportExtensions
-{
-    /// <summary>Whether the operation is a compare-and-set that expects an absent key, and the system does not support that.</summary>
-    public static bool Excludes(this CasKeySupport keys, Operation operation) =>
-        keys == CasKeySupport.Existing && operation is { F: Functions.Cas, Value: Value.Items { Content: [Value.Nil, _] } };
-}

@@ -96,7 +96,7 @@ internal static partial class DescriptionWriter
     private static IEnumerable<string> DigestSection(TargetFile target, ProposedStatus status, IReadOnlyList<StatusSample> samples)
     {
         var request = target.Leader!.Request;
-        var hasOwn = target.ClientTellsDigest || (target.Digest is not null && !IsDigestUnread(target, status, samples));
+        var hasOwn = target.ClientHas("digest") || (target.Digest is not null && !IsDigestUnread(target, status, samples));
         if (hasOwn || !IsPlain(request) || !request.Headers.IsEmpty || status.Digest is [])
             yield break;
         var field = request.Grpc is null ? "path" : "grpc";

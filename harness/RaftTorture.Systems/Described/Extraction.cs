@@ -24,6 +24,23 @@ internal sealed record Extraction(JsonPointer? Pointer, Regex? Match, bool IsBas
     /// <summary>The location as the target file has it; null if it has none.</summary>
     public string? Text { get; init; }
 
+    /// <summary>Parses a JSON pointer, <c>body</c> for the whole body, <c>header NAME</c>, or a regular expression.</summary>
+    /// <exception cref="ArgumentException">The regular expression is invalid.</exception>
+    public static Extraction Parse(string location, bool isBase64 = false)
+    {
+        var whole = new Extraction(null, null, isBase64) { Text = location };
+        return location switch
+        {
+            Body => whole,
+            "" or ['/', ..] => whole with { Pointer = JsonPointer.Parse(location) },
+            _ when location.Split(' ') is ["header", var name] => whole with { Header = name },
+            _ => whole with { Match = ParsePattern(location) },
+        };
+    }
+
+    /// <inheritdoc cref="Parse" path="/exception"/>
+    public static Regex ParsePattern(string pattern) => new(pattern, RegexOptions.CultureInvariant, TimeSpan.FromSeconds(1));
+
     /// <inheritdoc cref="From(string)"/>
     /// <remarks>A body that is a single JSON string is unquoted, which is safe because no workload value contains quotes.</remarks>
     public string? From(HttpOutcome.Answered answer) =>
@@ -81,21 +98,13 @@ internal sealed record JsonPointer(ImmutableArray<string> Steps)
     /// </summary>
     public bool IsDefaultIn(string json) => Find(json, found => found.GetRawText()) is "false" or "0" or "\"\"" or "[]";
 
-    private string? Find(string json, Func<JsonElement, string?> read)
+    private string? Find(string json, Func<JsonElement, string?> read) => JsonText.Read(json, root =>
     {
-        try
-        {
-            using var document = JsonDocument.Parse(json);
-            JsonElement? at = document.RootElement;
-            foreach (var step in Steps)
-                at = at is { } here ? Next(here, step) : null;
-            return at is { } found ? read(found) : null;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
+        JsonElement? at = root;
+        foreach (var step in Steps)
+            at = at is { } here ? Next(here, step) : null;
+        return at is { } found ? read(found) : null;
+    });
 
     private static JsonElement? Next(JsonElement here, string step) => here.ValueKind switch
     {
@@ -105,12 +114,32 @@ internal sealed record JsonPointer(ImmutableArray<string> Steps)
         _ => null,
     };
 
-    private static string Text(JsonElement found) => found.ValueKind switch
+    /// <summary>A value as a text, strings without quotes.</summary>
+    public static string Text(JsonElement found) => found.ValueKind switch
     {
         JsonValueKind.True => "true",
         JsonValueKind.False => "false",
         _ => found.ToString(),
     };
+}
+
+/// <summary>Reads responses that may not be JSON.</summary>
+internal static class JsonText
+{
+    /// <returns>Null if the text is not JSON, or has a string that is not valid Unicode.</returns>
+    public static T? Read<T>(string text, Func<JsonElement, T?> read)
+        where T : class
+    {
+        try
+        {
+            using var document = JsonDocument.Parse(text);
+            return read(document.RootElement);
+        }
+        catch (Exception notJson) when (notJson is JsonException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
 }
 
 /// <summary>Parses integers in the formats that systems report them in.</summary>
@@ -139,15 +168,7 @@ internal static class DigestText
     {
         if (text.AsSpan().Trim() is not ['{' or '[', ..])
             return string.IsNullOrWhiteSpace(text) ? null : text;
-        try
-        {
-            using var document = JsonDocument.Parse(text!);
-            return Format(document.RootElement);
-        }
-        catch (Exception notJson) when (notJson is JsonException or InvalidOperationException)
-        {
-            return text;
-        }
+        return JsonText.Read(text!, Format) ?? text;
     }
 
     private static string Format(JsonElement value) => value.ValueKind switch

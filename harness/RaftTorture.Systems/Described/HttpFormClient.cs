@@ -64,11 +64,8 @@ internal sealed class HttpFormClient(TargetFile target, NodeEndpoint home, IRead
 
     private async Task<Completion> SendAsync(OperationForm form, Operation operation, CancellationToken deadline)
     {
-        var (node, words) = (home, WordsOf(operation, form.Syntax));
-        if (operation.ClientId is { } id)
-            words = NodeWords.With(NodeWords.With(words, "process", $"{id}"), "request", "1");
-        else if (form.Uses("request")) // A redirected request keeps its number: it is the same request.
-            words = NodeWords.With(words, "request", $"{target.Run.Requests.AddOrUpdate(Process, 1, (_, last) => last + 1)}");
+        // A redirected request keeps its words, and so its number: it is the same request.
+        var (node, words) = (home, WordsOf(operation, form));
         for (var redirects = 0; ; redirects++)
         {
             AnsweredBy = node.Node;
@@ -116,7 +113,7 @@ internal sealed class HttpFormClient(TargetFile target, NodeEndpoint home, IRead
         return OperationSyntax.Unclear(operation, why);
     }
 
-    private IReadOnlyDictionary<string, string> WordsOf(Operation operation, OperationSyntax? syntax)
+    private Dictionary<string, string> WordsOf(Operation operation, OperationForm form)
     {
         var words = new Dictionary<string, string>(NodeWords.Of(target, home, all))
         {
@@ -125,21 +122,23 @@ internal sealed class HttpFormClient(TargetFile target, NodeEndpoint home, IRead
             ["revision"] = _reference ?? "",
             ["tag"] = _reference ?? "",
         };
-        if (operation.F == Functions.Txn)
-            return NodeWords.With(words, "value", TransactionJson.Of(operation.Value));
-        foreach (var (name, text) in syntax?.ArgumentsOf(operation) ?? [])
+        if (operation.ClientId is { } id)
+            (words["process"], words["request"]) = ($"{id}", "1");
+        else if (form.Uses("request"))
+            words["request"] = $"{target.Run.Requests.AddOrUpdate(Process, 1, (_, last) => last + 1)}";
+        foreach (var (name, text) in form.Syntax?.ArgumentsOf(operation) ?? ArgumentsOf(operation))
             words[name] = text;
-        return operation.Value switch
-        {
-            _ when syntax is not null => words,
-            Value.Items { Content: [Value.Nil, var next] } =>
-                NodeWords.With(NodeWords.With(NodeWords.With(words, "expected", ""), "expected.json", "null"), "value", ValueText.Scalar(next)),
-            Value.Items { Content: [var expected, var next] } =>
-                NodeWords.With(NodeWords.With(words, "expected", ValueText.Scalar(expected)), "value", ValueText.Scalar(next)),
-            Value.Nil => words,
-            var value => NodeWords.With(words, "value", ValueText.Scalar(value)),
-        };
+        return words;
     }
+
+    private static (string Name, string Text)[] ArgumentsOf(Operation operation) => operation.Value switch
+    {
+        var transaction when operation.F == Functions.Txn => [("value", TransactionJson.Of(transaction))],
+        Value.Items { Content: [Value.Nil, var next] } => [("expected", ""), ("expected.json", "null"), ("value", ValueText.Scalar(next))],
+        Value.Items { Content: [var old, var next] } => [("expected", ValueText.Scalar(old)), ("value", ValueText.Scalar(next))],
+        Value.Nil => [],
+        var value => [("value", ValueText.Scalar(value))],
+    };
 }
 
 /// <summary>Finds the node that a redirect names.</summary>

@@ -112,28 +112,19 @@ internal sealed partial class MemberListReader
     {
         if (HashicorpServer().Matches(text ?? "") is [_, ..] servers)
             return [.. servers.Select(server => ((string[])[server.Groups["address"].Value], server.Groups["suffrage"].Value != "Voter"))];
-        try
-        {
-            return JsonSerializer.Deserialize<JsonElement>(text ?? "[]") switch
-            {
-                { ValueKind: JsonValueKind.Array } list => [.. list.EnumerateArray().Select(entry => (TextsOf(entry), IsLearner(entry)))],
-                { ValueKind: JsonValueKind.Object } map =>
-                    [.. map.EnumerateObject().Select(entry => (TextsOf(entry), IsLearner(entry.Value)))],
-                { ValueKind: JsonValueKind.Null } => [],
-                _ => Words(),
-            };
-        }
-        catch (JsonException)
-        {
-            return Words();
-        }
-
-        (string[], bool)[] Words() =>
-        [
-            .. text!.Trim().Trim('[', ']', '{', '}').Split(Separators, StringSplitOptions.RemoveEmptyEntries)
-                .Select(word => ((string[])[word.Trim('\'', '"')], false)),
-        ];
+        if (JsonText.Read(text ?? "[]", SplitJson) is { } entries)
+            return entries;
+        var words = text!.Trim().Trim('[', ']', '{', '}').Split(Separators, StringSplitOptions.RemoveEmptyEntries);
+        return [.. words.Select(word => ((string[])[word.Trim('\'', '"')], false))];
     }
+
+    private static (string[] Texts, bool IsLearner)[]? SplitJson(JsonElement members) => members.ValueKind switch
+    {
+        JsonValueKind.Array => [.. members.EnumerateArray().Select(entry => (TextsOf(entry), IsLearner(entry)))],
+        JsonValueKind.Object => [.. members.EnumerateObject().Select(entry => (TextsOf(entry), IsLearner(entry.Value)))],
+        JsonValueKind.Null => [],
+        _ => null,
+    };
 
     /// <summary>An object names a node by a name or an address, or else by its id. Other numbers may be terms or indexes.</summary>
     private static string[] TextsOf(JsonElement entry) => entry.ValueKind != JsonValueKind.Object ? [$"{entry}"]

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running;
 using RaftTorture.Scenarios.Masking;
@@ -12,6 +13,9 @@ internal static class NodeWords
     public const int IdStep = 100;
 
     private const string Peer = "peer";
+
+    /// <summary>Stands in for a node when a file is examined without a cluster.</summary>
+    public static readonly NodeEndpoint ExampleNode = new("n1", IPAddress.Loopback, "/data");
 
     /// <summary>The values for a node, including <c>{peers}</c> and <c>{others}</c>.</summary>
     public static IReadOnlyDictionary<string, string> Of(TargetFile target, NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all)
@@ -50,13 +54,6 @@ internal static class NodeWords
         return arguments.SelectMany(argument => argument.IsForEachOther
             ? others.SelectMany(other => argument.Words.Select(word => word.Fill(other)))
             : argument.Words.Select(word => word.Fill(words)));
-    }
-
-    /// <summary>Fills in arguments that also concern another node, which <c>{member}</c> stands for.</summary>
-    public static IEnumerable<string> FillFor(string member, IEnumerable<Argument> arguments, TargetFile target, NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all)
-    {
-        var words = ForMember(member, target, endpoint, all);
-        return arguments.SelectMany(argument => argument.Words.Select(word => word.Fill(words)));
     }
 
     /// <summary>The placeholders of the node that is asked, and those of the member that the request is about.</summary>
@@ -114,7 +111,7 @@ internal static class NodeWords
     }
 }
 
-/// <summary>The values of placeholders that belong to a run and not to a node.</summary>
+/// <summary>The values of placeholders that belong to a run and not to a node. A copy shares those that change.</summary>
 internal sealed record RunWords
 {
     public string Workload { get; init; } = "";
@@ -123,16 +120,15 @@ internal sealed record RunWords
     public string? SharedDirectory { get; init; }
 
     /// <summary>The values saved so far from the output of <c>after-start</c> commands, by name.</summary>
-    public ConcurrentDictionary<string, string> Saved { get; init; } = new();
+    public ConcurrentDictionary<string, string> Saved { get; } = new();
 
-    /// <inheritdoc cref="SystemContext.Replacements"/>
-    public ConcurrentDictionary<string, int> Replacements { get; init; } = new();
+    /// <summary>How often each node was replaced by an empty one.</summary>
+    public ConcurrentDictionary<string, int> Replacements { get; } = new();
 
     /// <summary>The last <c>{request}</c> number of each process. One counter covers the process's clients for all nodes.</summary>
-    public ConcurrentDictionary<ProcessId, long> Requests { get; init; } = new();
+    public ConcurrentDictionary<ProcessId, long> Requests { get; } = new();
 
-    /// <inheritdoc cref="SystemContext.Responses"/>
-    public ResponseSecrets Responses { get; init; } = new();
+    public ResponseSecrets Responses { get; } = new();
 
     /// <summary>Runs a command of the target file. If it fails, the reason has no secrets.</summary>
     public static async Task<CommandResult> TryRunAsync(

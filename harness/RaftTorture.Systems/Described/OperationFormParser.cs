@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.RegularExpressions;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
@@ -38,10 +37,18 @@ internal sealed class OperationFormParser(TemplateParser words, TargetFile targe
 
     /// <summary>Parses the operations that the file defines.</summary>
     /// <exception cref="PlanException">An operation is invalid.</exception>
-    public ImmutableSortedDictionary<string, OperationForm> All(YamlFieldReader fields) => Known
-        .Where(each => fields.Has(each.F) && !(each.F == Functions.Cas && fields.Has("client") && fields.Fields(each.F)!.Names.SequenceEqual(["keys"])) && !TargetYaml.IsOfClient(fields, each.F))
-        .ToImmutableSortedDictionary(each => each.F == Functions.Delete ? OptionalOperations.Delete : each.F, each => Operation(
-            each.F, fields.Fields(each.F)!, each.Words, canBeLearned: each.F is Functions.Read or Functions.Write or Functions.Delete));
+    public ImmutableSortedDictionary<string, OperationForm> All(YamlFieldReader fields)
+    {
+        return Known.Where(each => IsRequest(each.F)).ToImmutableSortedDictionary(
+            each => each.F == Functions.Delete ? OptionalOperations.Delete : each.F,
+            each => Operation(each.F, fields.Fields(each.F)!, each.Words, canBeLearned: each.F is not (Functions.Cas or Functions.Txn)));
+
+        bool IsRequest(string f)
+        {
+            var onlyLimitsProgram = f == Functions.Cas && fields.Has("client") && fields.Fields(f)?.Names.SequenceEqual(["keys"]) == true;
+            return fields.Has(f) && !onlyLimitsProgram && !TargetYaml.IsOfClient(fields, f);
+        }
+    }
 
     /// <summary>
     /// Parses <c>workloads</c>. For HTTP it maps each workload to its requests. For a client program it is a list of workloads, or maps
@@ -92,12 +99,10 @@ internal sealed class OperationFormParser(TemplateParser words, TargetFile targe
             : throw fields!.Refusal(name, "cannot be part of a placeholder: use lower-case letters, digits and dashes"));
 
     /// <inheritdoc cref="All"/>
-    public ReadyForm Ready(YamlFieldReader? fields) => fields is null
-        ? new ReadyForm(target.Ports[TargetFile.ClientPort], null, ReadyForm.UsualPatience)
-        : new ReadyForm(
-            Port(fields.Only("port", "path", "within")),
-            words.Template(fields, "path"),
-            fields.Number("within") is { } seconds ? TimeSpan.FromSeconds(seconds) : ReadyForm.UsualPatience);
+    public ReadyForm Ready(YamlFieldReader? fields) => fields is null ? target.Ready : new ReadyForm(
+        Port(fields.Only("port", "path", "within")),
+        words.Template(fields, "path"),
+        fields.Number("within") is { } seconds ? TimeSpan.FromSeconds(seconds) : ReadyForm.UsualPatience);
 
     /// <inheritdoc cref="All"/>
     public CommittedLogForm? Log(YamlFieldReader? fields)
@@ -107,7 +112,7 @@ internal sealed class OperationFormParser(TemplateParser words, TargetFile targe
         fields.Only("port", "path", "entries", "index", "key", "value", "decode");
         foreach (var name in (string[])["path", "key", "value"])
             fields.Demand(name);
-        var index = fields.Has("index") ? Where(fields, "index")! with { IsBase64 = false } : null;
+        var index = Where(fields, "index", decode: null);
         return new CommittedLogForm(
             Port(fields), words.Template(fields, "path")!, Pointer(fields, "entries"), index, Where(fields, "key")!, Where(fields, "value")!);
     }
@@ -292,7 +297,7 @@ internal sealed class OperationFormParser(TemplateParser words, TargetFile targe
         return new AnswerRule(When(fields, isGrpc), Meanings[then], Where(fields, "value", decode), fields.Line)
         {
             NamesIndex = decode == "index",
-            Reference = reference is [var field] && fields.Has(field) ? Where(fields, field, decode: null) : null,
+            Reference = reference is [var field] ? Where(fields, field, decode: null) : null,
         };
     }
 
@@ -301,7 +306,7 @@ internal sealed class OperationFormParser(TemplateParser words, TargetFile targe
         if (fields.Has("is") && !fields.Has("json"))
             throw fields.Refusal("is", "requires 'json', which points to the value to compare");
         var statuses = fields.Texts("status").Select(text => isGrpc ? GrpcCode(text) : HttpCode(text));
-        return new Condition([.. statuses], Pointer(fields, "json"), fields.Text("is"), Pattern(fields, "matches"));
+        return new([.. statuses], Pointer(fields, "json"), fields.Text("is"), ParseText(fields, "matches", Extraction.ParsePattern));
 
         int HttpCode(string text) =>
             int.TryParse(text, out var code) ? code : throw fields.Refusal("status", $"must be a number; got '{text}'");
@@ -315,36 +320,25 @@ internal sealed class OperationFormParser(TemplateParser words, TargetFile targe
         }
     }
 
-    /// <summary>
-    /// Parses a JSON pointer, <c>body</c> for the whole body, <c>header NAME</c>, or a regular expression. With only <c>decode</c> given,
-    /// the whole body is decoded.
-    /// </summary>
+    /// <summary>Parses a location. With only <c>decode</c> given, the whole body is decoded.</summary>
     private static Extraction? Where(YamlFieldReader fields, string name) => Where(fields, name, fields.Choice("decode", "base64"));
 
-    private static Extraction? Where(YamlFieldReader fields, string name, string? decode)
-    {
-        var isBase64 = decode == "base64";
-        var extraction = fields.Text(name) switch
-        {
-            null when decode is null => null,
-            null or Extraction.Body => new Extraction(null, null, isBase64),
-            var text when text.Split(' ') is ["header", var header] => new Extraction(null, null, isBase64) { Header = header },
-            "" or ['/', ..] => new Extraction(Pointer(fields, name), null, isBase64),
-            _ => new Extraction(null, Pattern(fields, name), isBase64),
-        };
-        return extraction is null ? null : extraction with { Text = fields.Text(name) };
-    }
+    private static Extraction? Where(YamlFieldReader fields, string name, string? decode) => !fields.Has(name) && decode is not null
+        ? Extraction.Parse(Extraction.Body, decode == "base64")
+        : ParseText(fields, name, location => Extraction.Parse(location, decode == "base64"));
 
     private static JsonPointer? Pointer(YamlFieldReader fields, string name) =>
         fields.Text(name) is { } text
             ? JsonPointer.Parse(text) ?? throw fields.Refusal(name, $"must be a JSON pointer, which begins with a slash; got '{text}'")
             : null;
 
-    private static Regex? Pattern(YamlFieldReader fields, string name)
+    /// <summary>Parses a field that may be a regular expression; null if it is missing.</summary>
+    private static T? ParseText<T>(YamlFieldReader fields, string name, Func<string, T> parse)
+        where T : class
     {
         try
         {
-            return fields.Text(name) is { } text ? new Regex(text, RegexOptions.CultureInvariant, TimeSpan.FromSeconds(1)) : null;
+            return fields.Text(name) is { } text ? parse(text) : null;
         }
         catch (ArgumentException wrong)
         {

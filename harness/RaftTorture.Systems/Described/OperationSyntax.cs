@@ -79,34 +79,21 @@ internal sealed record OperationSyntax(string Workload, string F, string Verb, s
     private static Value? Elements(string? text) => text?.Trim() switch
     {
         null or "" => Value.Absent,
-        ['[', ..] => Json(text) is var list && list is Value.Items { Content.IsEmpty: true } ? Value.Absent : list,
+        ['[', ..] => JsonText.Read(text, ValueOf) is var list && list is Value.Items { Content.IsEmpty: true } ? Value.Absent : list,
         _ => Value.Of(text.Split([',', ' ', '\t', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries)
             .Select(element => ValueText.Read(element, ValueShape.Scalar))),
     };
 
     /// <summary>A JSON list of lists, each of which begins with a number.</summary>
-    private static Value.Items? Rows(string? text, int length) => Json(text ?? "[]") is Value.Items rows
+    private static Value.Items? Rows(string? text, int length) => JsonText.Read(text ?? "[]", ValueOf) is Value.Items rows
         && rows.Content.All(row => row is Value.Items { Content: [Value.Number, ..] fields } && fields.Length == length)
             ? rows
             : null;
 
-    private static Value? Json(string text)
+    private static Value ValueOf(JsonElement json) => json.ValueKind switch
     {
-        try
-        {
-            using var document = JsonDocument.Parse(text);
-            return ValueOf(document.RootElement);
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-
-        static Value ValueOf(JsonElement json) => json.ValueKind switch
-        {
-            JsonValueKind.Null => Value.Absent,
-            JsonValueKind.Array => Value.Of(json.EnumerateArray().Select(ValueOf)),
-            _ => ValueText.Read($"{json}", ValueShape.Scalar),
-        };
-    }
+        JsonValueKind.Null => Value.Absent,
+        JsonValueKind.Array => Value.Of(json.EnumerateArray().Select(ValueOf)),
+        _ => ValueText.Read($"{json}", ValueShape.Scalar),
+    };
 }

@@ -39,27 +39,12 @@ internal static class OperatorCommands
     private static readonly string[] MemberWords = ["member", "member.ip", "member.number", "member.id", "member.index", "member.peer"];
 
     /// <exception cref="PlanException">There is no such request, or an unknown placeholder.</exception>
-    public static ImmutableSortedDictionary<string, ImmutableArray<Argument>> Read(YamlFieldReader? fields, TemplateParser words) =>
-        fields?.Only([.. Names, Removed]).Names.Where(Names.Contains)
-            .Select(name => KeyValuePair.Create(name, Parse(fields, name, words)))
-            .Where(command => command.Key == Join || command.Value is not [{ Words: [{ Text: None }] }, ..])
-            .ToImmutableSortedDictionary()
-        ?? ImmutableSortedDictionary<string, ImmutableArray<Argument>>.Empty;
-
-    /// <summary>The names of the commands that are lines for the client program.</summary>
-    public static ImmutableArray<string> ForClient(YamlFieldReader? fields) =>
-        [.. Names.Where(name => name != Join && fields?.Find(name) is YamlMappingNode && fields.Fields(name)!.Has(Client))];
-
-    /// <summary>The signal that is sent to a member in place of <c>remove</c>; null for none.</summary>
-    public static string? LeaveSignal(YamlFieldReader? fields) => fields?.Find(MemberChange.Remove) is YamlMappingNode
-        ? fields.Fields(MemberChange.Remove)!.Choice(Signal, [.. OperationSettings.StopSignals])
-        : null;
-
-    /// <summary>Parses the commands that are gRPC calls.</summary>
-    public static ImmutableDictionary<string, OperationForm> ParseCalls(YamlFieldReader? fields, OperationFormParser forms) =>
-        Names.Where(name => IsCall(fields, name)).ToImmutableDictionary(
-            name => name,
-            name => forms.Request(fields!.Fields(name)!, name == Snapshot ? [] : MemberWords));
+    public static ImmutableDictionary<string, OperatorCommand> Parse(
+        YamlFieldReader? fields, TemplateParser words, OperationFormParser forms) =>
+        (fields?.Only([.. Names, Removed]).Names ?? []).Where(Names.Contains)
+            .Select(name => KeyValuePair.Create(name, Parse(fields!, name, words, forms)))
+            .Where(each => each.Key == Join || each.Value.Arguments is not [{ Words: [{ Text: None }] }, ..])
+            .ToImmutableDictionary();
 
     /// <summary>
     /// Guesses how membership changes work. A file only says what a removed member does and whether there is an <c>add</c>; the rest is
@@ -74,7 +59,7 @@ internal static class OperatorCommands
             IsGuessed = true,
             JoinsByItself = !hasAdd,
             PromotesByItself = !target.Operator.ContainsKey(MemberChange.Promote),
-            LeaveSignal = target.LeaveSignal,
+            LeaveSignal = target.Operator.GetValueOrDefault(MemberChange.Remove)?.Signal,
         };
     }
 
@@ -82,26 +67,28 @@ internal static class OperatorCommands
     public static bool RemovedMembersRun(YamlFieldReader? fields) => fields?.Choice(Removed, "ends", "runs") == "runs";
 
     /// <summary>Which fields are missing for running the commands and confirming their effects; null if none is.</summary>
-    public static string? WhyIncomplete(TargetFile target) => target.Operator switch
+    public static string? WhyIncomplete(TargetFile target)
     {
-        _ when target.ClientCommands is [var line, ..] && target.Client.IsEmpty =>
-            $"{line} is a line for the client program, but the file has no 'client'",
-        var commands when commands.ContainsKey(Add) && !commands.ContainsKey(MemberChange.Remove) =>
-            $"needs both '{Add}' and '{MemberChange.Remove}': a member must leave before it can return",
-        var commands when commands.ContainsKey(MemberChange.Remove) && !commands.ContainsKey(Add) && !commands.ContainsKey(Join)
-            && target.Join.IsEmpty =>
-            $"needs both '{Add}' and '{MemberChange.Remove}', or '{Join}' arguments: a removed member must be able to rejoin",
-        _ when target is { LeaveSignal: not null, RemovedMembersRun: true } =>
-            $"has a '{Signal}' that shuts a member down, so '{Removed}' cannot be 'runs'",
-        _ when target.ClientTellsLeader => null, // What a client program reports is known only at run time.
-        var commands when commands.ContainsKey(Transfer) && target.Leader is null =>
-            "transfer needs a status request under 'leader', so that the new leader can be confirmed",
-        var commands when commands.ContainsKey(Snapshot) && target.Leader is not { Snapshot: not null, Applied: not null } =>
-            "snapshot needs 'snapshot' and 'applied' of 'leader', so that the snapshot can be confirmed",
-        var commands when commands.ContainsKey(MemberChange.Remove) && target.Leader?.Voters is null =>
-            $"{MemberChange.Remove} needs 'voters' of 'leader', so that the change can be confirmed",
-        _ => null,
-    };
+        var commands = target.Operator;
+        var (adds, remove) = (commands.ContainsKey(Add), commands.GetValueOrDefault(MemberChange.Remove));
+        if (target.Client.IsEmpty && Array.Find(Names, name => commands.GetValueOrDefault(name) is { IsClientLine: true }) is { } line)
+            return $"{line} is a line for the client program, but the file has no 'client'";
+        if (adds && remove is null)
+            return $"needs both '{Add}' and '{MemberChange.Remove}': a member must leave before it can return";
+        if (remove is not null && !adds && !commands.ContainsKey(Join) && target.Join.IsEmpty)
+            return $"needs both '{Add}' and '{MemberChange.Remove}', or '{Join}' arguments: a removed member must be able to rejoin";
+        if (remove?.Signal is not null && target.RemovedMembersRun)
+            return $"has a '{Signal}' that shuts a member down, so '{Removed}' cannot be 'runs'";
+        if (target.ClientHas("leader"))
+            return null; // What a client program reports is known only at run time.
+        if (commands.ContainsKey(Transfer) && target.Leader is null)
+            return "transfer needs a status request under 'leader', so that the new leader can be confirmed";
+        if (commands.ContainsKey(Snapshot) && target.Leader is not { Snapshot: not null, Applied: not null })
+            return "snapshot needs 'snapshot' and 'applied' of 'leader', so that the snapshot can be confirmed";
+        if (remove is not null && target.Leader?.Voters is null)
+            return $"{MemberChange.Remove} needs 'voters' of 'leader', so that the change can be confirmed";
+        return null;
+    }
 
     /// <summary>Whether the file has the command that this kind of fault needs.</summary>
     public static bool Has(TargetFile target, FaultKind kind) => kind switch
@@ -112,24 +99,28 @@ internal static class OperatorCommands
         _ => false,
     };
 
-    private static bool IsCall(YamlFieldReader? fields, string name) =>
-        name != Join && fields?.Find(name) is YamlMappingNode && fields.Fields(name)!.Has("grpc");
-
-    private static ImmutableArray<Argument> Parse(YamlFieldReader fields, string name, TemplateParser words)
+    private static OperatorCommand Parse(YamlFieldReader fields, string name, TemplateParser words, OperationFormParser forms)
     {
         var more = name is Snapshot or Join ? [] : MemberWords;
         if (name == Join || fields.Find(name) is not YamlMappingNode)
-            return words.Arguments(fields, name, more);
+            return new(words.Arguments(fields, name, more));
         var line = fields.Fields(name)!.Only(Client, Signal, "grpc", "port", "headers", "body");
         if (line.Has(Signal) && (name != MemberChange.Remove || line.Names.Count() > 1))
             throw line.Refusal(Signal, $"is only for '{MemberChange.Remove}', and cannot be combined with other fields");
         if (line.Has(Client) && line.Names.FirstOrDefault(field => field != Client) is { } other)
             throw line.Refusal(other, $"is for a gRPC call, and cannot be combined with '{Client}'");
-        if (IsCall(fields, name) || line.Has(Signal))
-            return [];
-        return [new Argument([words.Template(line, Client, line.Demand(Client), more)], IsForEachOther: false)];
+        if (line.Has(Signal))
+            return new([], Signal: line.Choice(Signal, [.. OperationSettings.StopSignals]));
+        if (line.Has("grpc"))
+            return new([], Call: forms.Request(line, more));
+        return new([new Argument([words.Template(line, Client, line.Demand(Client), more)], IsForEachOther: false)], IsClientLine: true);
     }
 }
+
+/// <summary>A field of <c>operator</c>: a command line, a line for the client program, a gRPC call, or a signal to the member.</summary>
+/// <param name="Arguments">Empty for a call or a signal.</param>
+internal sealed record OperatorCommand(
+    ImmutableArray<Argument> Arguments, bool IsClientLine = false, OperationForm? Call = null, string? Signal = null);
 
 /// <summary>Sends admin requests to a node with the commands of its target file.</summary>
 /// <param name="errors">Receives what the client program writes to its standard error.</param>
@@ -155,38 +146,38 @@ internal sealed class CommandAdminApi(TargetFile target, NodeEndpoint endpoint, 
 
     private async Task<AdminReply> AskAsync(string name, string member, CancellationToken cancellation)
     {
-        if (!target.Operator.TryGetValue(name, out var arguments))
+        if (!target.Operator.TryGetValue(name, out var command))
             return new AdminReply.Refused($"'operator' has no '{name}'");
-        string[] command = [.. NodeWords.FillFor(member, arguments, target, endpoint, all)];
-        var why = target.OperatorCalls.TryGetValue(name, out var call) ? await WhyCallFailedAsync(call, member, cancellation)
-            : target.ClientCommands.Contains(name) ? await WhyRefusedAsync(command[0], cancellation)
-            : (await RunWords.TryRunAsync(command, Timeout, cancellation)).WhyFailed;
+        var words = NodeWords.ForMember(member, target, endpoint, all);
+        string[] line = [.. command.Arguments.SelectMany(argument => argument.Words).Select(word => word.Fill(words))];
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(Timeout);
+        var why = command switch
+        {
+            { Call: { } call } => await WhyCallFailedAsync(call, words, limit.Token),
+            { IsClientLine: true } => await WhyRefusedAsync(line[0], limit.Token),
+            _ => (await RunWords.TryRunAsync(line, Timeout, cancellation)).WhyFailed,
+        };
+        cancellation.ThrowIfCancellationRequested();
         if (why is null && name == OperatorCommands.Snapshot)
             Monitor?.RecordSnapshotCommand();
         return why is null ? new AdminReply.Ok() : new AdminReply.Unknown($"'{name}' of 'operator': {why}");
     }
 
     /// <returns>Null if the status is OK.</returns>
-    private async Task<string?> WhyCallFailedAsync(OperationForm call, string member, CancellationToken cancellation)
+    private async Task<string?> WhyCallFailedAsync(OperationForm call, Dictionary<string, string> words, CancellationToken deadline)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(Timeout);
-        var words = NodeWords.ForMember(member, target, endpoint, all);
-        var outcome = await call.Grpc!.SendAsync(call.GrpcClientFor(endpoint, words), words, limit.Token);
-        cancellation.ThrowIfCancellationRequested();
+        var outcome = await call.Grpc!.SendAsync(call.GrpcClientFor(endpoint, words), words, deadline);
         return outcome is HttpOutcome.Answered { Status: GrpcStatus.Ok } ? null : outcome.Describe();
     }
 
     /// <summary>Sends a command to a new instance of the client program, because the command may block until it commits.</summary>
     /// <returns>Null if the program answers <c>OK</c>.</returns>
-    private async Task<string?> WhyRefusedAsync(string line, CancellationToken cancellation)
+    private async Task<string?> WhyRefusedAsync(string line, CancellationToken deadline)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(Timeout);
         ImmutableArray<string> command = [.. NodeWords.Fill(target.Client, target, endpoint, all, ("process", "operator"))];
         await using var program = new ClientProgram(command, errors);
-        var (answer, why, _) = await program.AskAsync(line, limit.Token);
-        cancellation.ThrowIfCancellationRequested();
+        var (answer, why, _) = await program.AskAsync(line, deadline);
         return answer is null ? why : ClientProgramProtocol.ResultOf(answer) is null ? $"the client program answered '{answer}'" : null;
     }
 }

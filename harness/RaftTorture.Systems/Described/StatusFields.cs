@@ -39,7 +39,7 @@ internal sealed partial class StatusFields(
 
     private static IEnumerable<(Led Before, Led After)> Pairs(List<Led> samples) => samples.Zip(samples.Skip(1));
 
-    private static long? Number(string name, HttpOutcome.Answered answer) => ReportedNumber.Parse(AnswerField.Parse(name).From(answer));
+    private static long? Number(string name, HttpOutcome.Answered answer) => ReportedNumber.Parse(Extraction.Parse(name).From(answer));
 
     private List<Led> In(params Moment[] moments) => _led.FindAll(led => moments.Contains(led.Sample.Moment));
 
@@ -72,7 +72,7 @@ internal sealed partial class StatusFields(
             > 0 => pair.Before.Leader != pair.After.Leader || TermWord().IsMatch(name),
             _ => false,
         })
-        && Serving.TrueForAll(led => led.Sample.Answers.Values.Select(AnswerField.Parse(name).From).Distinct().Count() == 1);
+        && Serving.TrueForAll(led => led.Sample.Answers.Values.Select(Extraction.Parse(name).From).Distinct().Count() == 1);
 
     /// <summary>
     /// Whether a field rises like a log index. Each write is sent to all nodes, which may forward it, so it can add several entries. A
@@ -127,8 +127,8 @@ internal sealed partial class StatusFields(
     private bool IsDigest(string name, string applied) => DigestWord().IsMatch(name)
         && Serving.ConvertAll(led => led.Text(name)) is [{ } first, var second, var third, .., var last]
         && first == third && first != second && first != last
-        && Serving.SelectMany(led => led.Sample.Answers.Values).GroupBy(AnswerField.Parse(applied).From)
-            .All(same => same.Select(AnswerField.Parse(name).From).Distinct().Count() == 1);
+        && Serving.SelectMany(led => led.Sample.Answers.Values).GroupBy(Extraction.Parse(applied).From)
+            .All(same => same.Select(Extraction.Parse(name).From).Distinct().Count() == 1);
 
     [GeneratedRegex("term|epoch", RegexOptions.IgnoreCase)]
     private static partial Regex TermWord();
@@ -154,7 +154,7 @@ internal sealed partial class StatusFields(
     {
         public HttpOutcome.Answered Answer => Sample.Answers[Leader];
 
-        public string? Text(string name) => AnswerField.Parse(name).From(Answer);
+        public string? Text(string name) => Extraction.Parse(name).From(Answer);
 
         public long? Number(string name) => ReportedNumber.Parse(Text(name));
     }

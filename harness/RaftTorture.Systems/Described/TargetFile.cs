@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
+using RaftTorture.Checking.Histories;
 using RaftTorture.Protobuf;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems.Http;
 
 namespace RaftTorture.Systems.Described;
@@ -123,22 +125,11 @@ internal sealed record TargetFile
     /// <summary>The log lines that say who leads, instead of <see cref="Leader"/>.</summary>
     public LeaderLines? LeaderLines { get; init; }
 
-    /// <summary>Whether the client program says who leads, instead of <see cref="Leader"/>.</summary>
-    public bool ClientTellsLeader { get; init; }
-
-    /// <summary>Whether the client program reports the state digest, instead of <see cref="Digest"/>.</summary>
-    public bool ClientTellsDigest { get; init; }
-
-    /// <summary>Whether the client program reports the node's clock, instead of <see cref="Clock"/>.</summary>
-    public bool ClientTellsClock { get; init; }
+    /// <summary>The fields that the file leaves to the client program, as in <c>leader: client</c>.</summary>
+    public ImmutableArray<string> ClientFields { get; init; } = [];
 
     /// <summary>The first missing field that <c>target check</c> can find by experiment, with its line; null if none is missing.</summary>
     public string? WhyIncomplete { get; init; }
-
-    /// <summary>Whether the client program has transactions over several keys.</summary>
-    public bool ClientHasTransactions { get; init; }
-
-    public bool ClientDeletes { get; init; }
 
     /// <summary>Whether the system applies a resent write only once (Raft, section 8).</summary>
     public bool DetectsDuplicates { get; init; }
@@ -147,16 +138,7 @@ internal sealed record TargetFile
     public ClockReadingForm? Clock { get; init; }
 
     /// <summary>The admin commands, by the names in <see cref="OperatorCommands"/>.</summary>
-    public ImmutableSortedDictionary<string, ImmutableArray<Argument>> Operator { get; init; } = ImmutableSortedDictionary<string, ImmutableArray<Argument>>.Empty;
-
-    /// <summary>The names of the admin commands that are sent as a line to the client program.</summary>
-    public ImmutableArray<string> ClientCommands { get; init; } = [];
-
-    /// <summary>The admin commands that are gRPC calls, by name. Their entry in <see cref="Operator"/> is empty.</summary>
-    public ImmutableDictionary<string, OperationForm> OperatorCalls { get; init; } = ImmutableDictionary<string, OperationForm>.Empty;
-
-    /// <summary>The signal that makes a member leave, in place of a command. Its entry in <see cref="Operator"/> is empty.</summary>
-    public string? LeaveSignal { get; init; }
+    public ImmutableDictionary<string, OperatorCommand> Operator { get; init; } = ImmutableDictionary<string, OperatorCommand>.Empty;
 
     /// <inheritdoc cref="OperatorCommands.RemovedMembersRun"/>
     public bool RemovedMembersRun { get; init; }
@@ -169,9 +151,6 @@ internal sealed record TargetFile
 
     /// <summary>How to read a key from the state of one node; null if that is not possible.</summary>
     public OperationForm? LocalRead { get; init; }
-
-    /// <summary>Whether the client program does the local reads.</summary>
-    public bool ClientReadsLocally { get; init; }
 
     public CommittedLogForm? Log { get; init; }
 
@@ -196,7 +175,7 @@ internal sealed record TargetFile
     /// <summary>The keys on which a compare-and-set is possible.</summary>
     public CasKeySupport CasKeys { get; init; }
 
-    /// <summary>By the names in <see cref="Scenarios.Workloads.Functions"/>.</summary>
+    /// <summary>By the names in <see cref="Functions"/>.</summary>
     public ImmutableSortedDictionary<string, OperationForm> Operations { get; init; } = ImmutableSortedDictionary<string, OperationForm>.Empty;
 
     /// <summary>The workload-specific operations, each with its request, or with null if the client program performs it.</summary>
@@ -204,6 +183,9 @@ internal sealed record TargetFile
 
     /// <summary>Whether the client program has reads and writes of registers.</summary>
     public bool ClientHasRegisters { get; init; } = true;
+
+    /// <summary>Whether a field is one of <see cref="ClientFields"/>.</summary>
+    public bool ClientHas(string field) => ClientFields.Contains(field);
 
     /// <summary>Specializes the file for one run. The requests of the run's workload replace the register requests.</summary>
     public TargetFile For(RunWords run) => this with
@@ -224,6 +206,13 @@ internal enum CasKeySupport
     Existing,
 
     None,
+}
+
+internal static class CasKeySupportExtensions
+{
+    /// <summary>Whether the operation is a compare-and-set that expects an absent key, and the system does not support that.</summary>
+    public static bool Excludes(this CasKeySupport keys, Operation operation) =>
+        keys == CasKeySupport.Existing && operation is { F: Functions.Cas, Value: Value.Items { Content: [Value.Nil, _] } };
 }
 
 /// <summary>An argument of a command line, or several that are repeated for every other node, with <c>{peer}</c> standing for that node.</summary>

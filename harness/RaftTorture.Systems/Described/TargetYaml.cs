@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Net;
 using System.Text.RegularExpressions;
 using RaftTorture.Running.Files;
 using RaftTorture.Running.TestData;
@@ -27,6 +26,9 @@ internal static class TargetYaml
         "disk-size-mib", "witnesses", "operations", "liveness-seconds", "stdin", "key-ttl-seconds", "max-clock-jump-seconds",
         "stale-reads",
     ];
+
+    /// <summary>The fields that may have the value <c>client</c>.</summary>
+    private static readonly string[] ClientFields = ["leader", "clock", "digest", "local-read", Functions.Txn, Functions.Delete];
 
     /// <summary>xfs needs 300 MiB, and formatting a terabyte takes too long for a test.</summary>
     private const int MinDiskSizeMib = 320, MaxDiskSizeMib = 65_536;
@@ -61,9 +63,7 @@ internal static class TargetYaml
             Ports = ports,
             Peer = fields.Text("peer") ?? inCode?.Peer ?? "{ip}:{port.peer}",
             PeerSeparator = fields.Text("peer-separator") ?? ",",
-            MaxValueBytes = fields.Number("max-value-bytes") is < ReadableTestData.MinValueBytes
-                ? throw fields.Refusal("max-value-bytes", $"must be at least {ReadableTestData.MinValueBytes}")
-                : fields.Number("max-value-bytes"),
+            MaxValueBytes = fields.Number("max-value-bytes", ReadableTestData.MinValueBytes),
             Saved = OperationFormParser.Saved(steps?.Fields("save")),
             UsesSharedDirectory = fields.Has("config-files") || root.AllNodes.OfType<YamlScalarNode>().Any(text => Uses(text, "shared")),
             Image = fields.Text("image"),
@@ -93,36 +93,24 @@ internal static class TargetYaml
             ConfigFiles = ConfigFilesOf(fields.Fields("config-files"), words),
             Faults = FaultCommands.Parse(fields.Fields("faults"), words),
             Checkers = CheckersOf(fields.Fields("checkers"), words),
-            Operator = OperatorCommands.Read(fields.Fields("operator"), words),
-            OperatorCalls = OperatorCommands.ParseCalls(fields.Fields("operator"), forms),
-            ClientCommands = OperatorCommands.ForClient(fields.Fields("operator")),
-            LeaveSignal = OperatorCommands.LeaveSignal(fields.Fields("operator")),
+            Operator = OperatorCommands.Parse(fields.Fields("operator"), words, forms),
             RemovedMembersRun = OperatorCommands.RemovedMembersRun(fields.Fields("operator")),
             Ready = forms.Ready(fields.Fields("ready")),
-            Leader = IsOfClient(fields, "leader") ? null : forms.Leader(fields.Fields("leader")),
-            LeaderLines = IsOfClient(fields, "leader") ? null : LeaderLinesOf(fields.Fields("leader")),
-            ClientTellsLeader = IsOfClient(fields, "leader"),
-            ClientHasTransactions = IsOfClient(fields, Functions.Txn),
-            ClientDeletes = IsOfClient(fields, Functions.Delete),
+            ClientFields = [.. ClientFields.Where(name => IsOfClient(fields, name))],
+            Leader = forms.Leader(UnlessOfClient("leader")),
+            LeaderLines = LeaderLinesOf(UnlessOfClient("leader")),
             DetectsDuplicates = fields.Boolean("detects-duplicates") ?? false,
-            ClientTellsClock = IsOfClient(fields, "clock"),
-            ClientTellsDigest = IsOfClient(fields, "digest"),
-            Clock = IsOfClient(fields, "clock") ? null : forms.Clock(fields.Fields("clock")),
-            Voters = fields.Number("voters") is < 1 ? throw fields.Refusal("voters", "must be at least 1") : fields.Number("voters"),
-            Digest = IsOfClient(fields, "digest") ? null : forms.Digest(fields.Fields("digest")),
-            ClientReadsLocally = IsOfClient(fields, "local-read"),
-            LocalRead = IsOfClient(fields, "local-read") ? null : forms.LocalRead(fields.Fields("local-read")),
+            Clock = forms.Clock(UnlessOfClient("clock")),
+            Voters = fields.Number("voters", min: 1),
+            Digest = forms.Digest(UnlessOfClient("digest")),
+            LocalRead = forms.LocalRead(UnlessOfClient("local-read")),
             CasKeys = CasKeysOf(fields),
             Log = forms.Log(fields.Fields("log")),
             Trace = TraceOf(fields),
             DataFiles = [.. fields.Texts("data-files").Select(glob => InDataDirectory(fields, glob))],
             Checks = ChecksOf(fields),
-            DiskSizeMib = fields.Number("disk-size-mib") is < MinDiskSizeMib or > MaxDiskSizeMib
-                ? throw fields.Refusal("disk-size-mib", $"must be from {MinDiskSizeMib} to {MaxDiskSizeMib}")
-                : fields.Number("disk-size-mib") ?? SystemFactory.DefaultDiskSizeMib,
-            LivenessSeconds = fields.Number("liveness-seconds") is < 1 or > MaxLivenessSeconds
-                ? throw fields.Refusal("liveness-seconds", $"must be from 1 to {MaxLivenessSeconds}")
-                : fields.Number("liveness-seconds"),
+            DiskSizeMib = fields.Number("disk-size-mib", MinDiskSizeMib, MaxDiskSizeMib) ?? SystemFactory.DefaultDiskSizeMib,
+            LivenessSeconds = fields.Number("liveness-seconds", 1, MaxLivenessSeconds),
             Expected = fields.FieldsUnlessEmpty("expected")?.Only("findings", "gaps") is { } expected
                 ? new(ReasonsOf(expected.FieldsUnlessEmpty("findings")), ReasonsOf(expected.FieldsUnlessEmpty("gaps")))
                 : null,
@@ -142,6 +130,8 @@ internal static class TargetYaml
             Warnings = [.. target.Containers.Warnings, .. forms.Warnings.Distinct(), .. BareIdWarnings(fields)],
             WhyIncomplete = forms.Missing is [var first, ..] ? $"{first}. `raft-torture target check` can find that by experiment" : null,
         };
+
+        YamlFieldReader? UnlessOfClient(string name) => IsOfClient(fields, name) ? null : fields.Fields(name);
     }
 
     private static IEnumerable<string> BareIdWarnings(YamlFieldReader fields) =>
@@ -206,7 +196,8 @@ internal static class TargetYaml
     }
 
     /// <summary>Whether a field says that the client program does this: <c>leader: client</c>.</summary>
-    internal static bool IsOfClient(YamlFieldReader fields, string name) => fields.Has("client") && fields.Find(name) is YamlScalarNode && fields.Choice(name, "client") is not null;
+    internal static bool IsOfClient(YamlFieldReader fields, string name) =>
+        fields.Has("client") && fields.Find(name) is YamlScalarNode && fields.Choice(name, "client") is not null;
 
     private static CasKeySupport CasKeysOf(YamlFieldReader fields) => fields.Fields(Functions.Cas)?.Choice("keys", "all", "existing", "none") switch
     {
@@ -251,9 +242,7 @@ internal static class TargetYaml
             Witnesses = fields.Texts("witnesses"),
             AllowsStaleReads = AllowsStaleReads(fields),
             SynchronizesWallClocks = fields.Choice("wall-clocks", "independent", "synchronized") == "synchronized",
-            KeyTtlSeconds = fields.Number("key-ttl-seconds") is < 1
-                ? throw fields.Refusal("key-ttl-seconds", "must be at least 1")
-                : fields.Number("key-ttl-seconds"),
+            KeyTtlSeconds = fields.Number("key-ttl-seconds", min: 1),
             MaxClockJumpSeconds = fields.Number("max-clock-jump-seconds"),
             CapturesMessages = fields.Boolean("capture-messages") ?? true,
             Skipped = [.. names.Where(name => !(status?.Boolean(name) ?? (isDurable || name != StatusVerdict.RisingTerms)))],
@@ -279,9 +268,7 @@ internal static class TargetYaml
     private static OperationSettings OperationsOf(YamlFieldReader? fields) => new()
     {
         GivenStopSignal = fields?.Choice("stop-signal", [.. OperationSettings.StopSignals]),
-        GivenStopTimeoutSeconds = fields?.Number("stop-timeout-seconds") is < 1 or > OperationSettings.MaxStopTimeoutSeconds
-            ? throw fields.Refusal("stop-timeout-seconds", $"must be from 1 to {OperationSettings.MaxStopTimeoutSeconds}")
-            : fields?.Number("stop-timeout-seconds"),
+        GivenStopTimeoutSeconds = fields?.Number("stop-timeout-seconds", 1, OperationSettings.MaxStopTimeoutSeconds),
         Downgrade = fields?.Boolean("downgrade") ?? false,
     };
 
@@ -351,17 +338,16 @@ internal static class TargetYaml
             throw fields.Refusal(Functions.Delete, "is a request, but the client program does all operations: write 'delete: client'");
         if (!hasRequests)
             throw fields.Refusal("client", $"{advice}: remove the requests, or describe both 'read' and 'write'");
-        if (target.ClientDeletes || target.ClientHasTransactions)
-            throw fields.Refusal(target.ClientDeletes ? Functions.Delete : Functions.Txn, $"must be a request too: a program {advice}");
-        if (target is { ClientTellsLeader: false, ClientTellsClock: false, ClientTellsDigest: false, ClientReadsLocally: false }
-            && target.ClientCommands.IsEmpty)
+        if (Array.Find([Functions.Delete, Functions.Txn], target.ClientHas) is { } operation)
+            throw fields.Refusal(operation, $"must be a request too: a program {advice}");
+        if (target.ClientFields.IsEmpty && !target.Operator.Values.Any(command => command.IsClientLine))
             throw fields.Refusal("client", "is not used, because the operations are requests: remove it or them, or add 'leader: client'");
     }
 
     /// <summary>Values of an example node, used to find out which placeholders exist.</summary>
     internal static IReadOnlyDictionary<string, string> ExampleWords(TargetFile target)
     {
-        var endpoint = new NodeEndpoint("n1", IPAddress.Loopback, "/data");
-        return NodeWords.WithPeer(NodeWords.Of(target, endpoint, [endpoint]), endpoint, target, endpoint, [endpoint]);
+        var node = NodeWords.ExampleNode;
+        return NodeWords.WithPeer(NodeWords.Of(target, node, [node]), node, target, node, [node]);
     }
 }

@@ -55,6 +55,11 @@ internal sealed class YamlFieldReader(string file, string what, YamlNode node)
         : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number
         : throw Refusal(name, $"must be a whole number, not {text}");
 
+    /// <exception cref="PlanException">The value is not a whole number in this range.</exception>
+    public int? Number(string name, int min, int? max = null) => Number(name) is var number && (number < min || number > max)
+        ? throw Refusal(name, max is null ? $"must be at least {min}" : $"must be from {min} to {max}")
+        : number;
+
     /// <summary>A list. A single value counts as a list of one, a missing field as an empty list.</summary>
     public ImmutableArray<YamlNode> List(string name) => Find(name) switch
     {

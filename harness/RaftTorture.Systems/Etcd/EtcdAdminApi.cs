@@ -9,6 +9,8 @@ namespace RaftTorture.Systems.Etcd;
 /// <param name="requests">For the requests themselves. They have a longer timeout, because they must be committed.</param>
 internal sealed class EtcdAdminApi(NodeQuestions questions, NodeQuestions requests, NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all) : IAdminApi
 {
+    private readonly EtcdNodeApi _node = new(questions, endpoint, all);
+
     /// <remarks>etcd requires a target. If none is given, this chooses the voter with the highest applied index.</remarks>
     public async Task<AdminReply> TransferAsync(string? to, CancellationToken cancellation) =>
         await IdOfAsync(to ?? await FurthestAsync(cancellation), cancellation) is { } id
@@ -30,16 +32,16 @@ internal sealed class EtcdAdminApi(NodeQuestions questions, NodeQuestions reques
 
     /// <summary>etcd snapshots its log by itself. What a client can request is compaction, which discards all revisions before the latest.</summary>
     public async Task<AdminReply> SnapshotAsync(CancellationToken cancellation) =>
-        await EtcdReadableRevisions.LatestAsync(questions, endpoint, cancellation) is { } latest
+        await _node.LatestRevisionAsync(cancellation) is { } latest
             ? await AskAsync("/v3/kv/compaction", new JsonObject { ["revision"] = $"{latest}" }, cancellation)
             : new AdminReply.Unknown("the node did not report its revision");
 
     private async Task<string?> IdOfAsync(string? node, CancellationToken cancellation) =>
-        (await EtcdMember.AskAsync(questions, endpoint, all, cancellation)).FirstOrDefault(member => member.Node == node)?.Id;
+        (await _node.MembersAsync(cancellation)).FirstOrDefault(member => member.Node == node)?.Id;
 
     private async Task<string?> FurthestAsync(CancellationToken cancellation)
     {
-        var voters = (await EtcdMember.AskAsync(questions, endpoint, all, cancellation)).Where(member => !member.IsLearner && member.Node != endpoint.Node).ToArray();
+        var voters = (await _node.MembersAsync(cancellation)).Where(member => !member.IsLearner && member.Node != endpoint.Node).ToArray();
         var seen = await Task.WhenAll(voters.Select(voter => EtcdStatus.AskAsync(questions, all.Single(each => each.Node == voter.Node), cancellation)));
         return voters.Zip(seen).OrderByDescending(each => each.Second?.Applied ?? -1).Select(each => each.First.Node).FirstOrDefault();
     }

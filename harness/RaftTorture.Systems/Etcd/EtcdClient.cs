@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using System.Text.Json.Nodes;
 using RaftTorture.Checking.Histories;
@@ -38,13 +37,8 @@ internal sealed class EtcdClient(Uri node, ValueShape shape, bool isSerializable
     /// <summary>Sends a request that changes something.</summary>
     /// <param name="resultOf">Interprets an answer of etcd's store.</param>
     internal async Task<Completion> ChangeAsync(
-        string path, JsonObject request, Func<JsonObject, Completion> resultOf, CancellationToken deadline)
-    {
-        var outcome = await SendAsync(path, request, deadline);
-        return outcome is HttpOutcome.NotSent notSent ? new Completion.Fail(notSent.Why)
-            : BodyOf(outcome) is { } body ? resultOf(body)
-            : Unclear(isReadOnly: false, WordsOf(outcome));
-    }
+        string path, JsonObject request, Func<JsonObject, Completion> resultOf, CancellationToken deadline) =>
+        Interpret(await SendAsync(path, request, deadline), isReadOnly: false, resultOf);
 
     /// <summary>The store's revision after the request, taken from the response header.</summary>
     internal static Value RevisionOf(JsonObject body) => ValueText.Read($"{body["header"]?["revision"]}", ValueShape.Scalar);
@@ -58,10 +52,7 @@ internal sealed class EtcdClient(Uri node, ValueShape shape, bool isSerializable
                 return new Completion.Fail($"the lists to append to could not be read: {WordsOf(found)}");
         }
 
-        var outcome = await SendAsync(Txn, transaction.Request(), deadline);
-        return outcome is HttpOutcome.NotSent notSent ? new Completion.Fail(notSent.Why)
-            : BodyOf(outcome) is { } body && transaction.ResultOf(body) is { } done ? done
-            : Unclear(transaction.IsReadOnly, WordsOf(outcome));
+        return Interpret(await SendAsync(Txn, transaction.Request(), deadline), transaction.IsReadOnly, transaction.ResultOf);
     }
 
     private async Task<HttpOutcome> SendAsync(string path, JsonObject body, CancellationToken deadline)
@@ -85,28 +76,26 @@ internal sealed class EtcdClient(Uri node, ValueShape shape, bool isSerializable
         _ => throw new ArgumentException($"etcd has no operation {operation}"),
     };
 
-    /// <summary>Interprets an outcome. An answer that is not understood leaves it unknown, or a failure for reads, which have no effect.</summary>
-    internal static Completion CompletionOf(Operation operation, HttpOutcome outcome, ValueShape shape)
-    {
-        if (outcome is HttpOutcome.NotSent notSent)
-            return new Completion.Fail(notSent.Why);
-        return BodyOf(outcome) is { } body && Done(operation, body, shape) is { } done ? done : Unclear(operation.F == Functions.Read, WordsOf(outcome));
-    }
+    internal static Completion CompletionOf(Operation operation, HttpOutcome outcome, ValueShape shape) =>
+        Interpret(outcome, operation.F == Functions.Read, body => Done(operation, body, shape));
 
-    private static Completion Unclear(bool isReadOnly, string words) =>
-        isReadOnly || words.Contains(TooMany, StringComparison.Ordinal) ? new Completion.Fail(words) : new Completion.Unknown(words);
+    /// <summary>An answer that is not understood leaves the outcome unknown, or a failure for reads, which have no effect.</summary>
+    /// <param name="resultOf">Interprets an answer of etcd's store, or returns null.</param>
+    private static Completion Interpret(HttpOutcome outcome, bool isReadOnly, Func<JsonObject, Completion?> resultOf)
+    {
+        if (BodyOf(outcome) is { } body && resultOf(body) is { } result)
+            return result;
+        var words = WordsOf(outcome);
+        var hadNoEffect = isReadOnly || outcome is HttpOutcome.NotSent || words.Contains(TooMany, StringComparison.Ordinal);
+        return hadNoEffect ? new Completion.Fail(words) : new Completion.Unknown(words);
+    }
 
     /// <returns>Null unless the outcome is a successful response from etcd's store.</returns>
     private static JsonObject? BodyOf(HttpOutcome outcome) =>
         outcome is HttpOutcome.Answered { Status: 200 } answer && EtcdAnswer.Parse(answer.Body) is { } body && body["header"] is not null ? body : null;
 
-    private static string WordsOf(HttpOutcome outcome) => outcome switch
-    {
-        HttpOutcome.NotSent notSent => notSent.Why,
-        HttpOutcome.NoAnswer silent => silent.Why,
-        HttpOutcome.Answered answer => $"{answer.Status}: {answer.Body.Trim()}",
-        _ => throw new UnreachableException($"{outcome}"),
-    };
+    private static string WordsOf(HttpOutcome outcome) =>
+        outcome is HttpOutcome.Answered answer ? $"{answer.Status}: {answer.Body.Trim()}" : outcome.Describe();
 
     private static Completion? Done(Operation operation, JsonObject body, ValueShape shape) => operation.F switch
     {
@@ -119,7 +108,7 @@ internal sealed class EtcdClient(Uri node, ValueShape shape, bool isSerializable
 
     /// <summary>The gateway omits empty fields: if the key is absent, there is no <c>kvs</c>.</summary>
     internal static Value ValueIn(JsonObject range, ValueShape shape) =>
-        ValueText.Read(range["kvs"]?[0] is { } pair ? Encoding.UTF8.GetString(Convert.FromBase64String($"{pair["value"]}")) : null, shape);
+        ValueText.Read(range["kvs"]?[0] is { } pair ? Decoded(pair["value"]) : null, shape);
 
     /// <summary>An absent key has no value to compare, but its version is 0.</summary>
     private static JsonObject Holds(string key, Value expected) => expected is Value.Nil
@@ -130,4 +119,6 @@ internal sealed class EtcdClient(Uri node, ValueShape shape, bool isSerializable
         new() { ["key"] = Encoded(key), ["value"] = Encoded(ValueText.Scalar(value)) };
 
     internal static string Encoded(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
+
+    internal static string Decoded(JsonNode? base64) => Encoding.UTF8.GetString(Convert.FromBase64String($"{base64}"));
 }

@@ -7,34 +7,70 @@ using RaftTorture.Systems.Http;
 
 namespace RaftTorture.Systems.Etcd;
 
-/// <summary>The status of an etcd node, in the format of the reference node.</summary>
+/// <summary>Queries to an etcd node, through its JSON gateway. Each returns null or nothing if there is no valid answer in time.</summary>
 internal sealed class EtcdNodeApi(NodeQuestions questions, NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all) : INodeApi
 {
-    public async Task<bool> IsHealthyAsync(CancellationToken cancellation) => await EtcdStatus.AskAsync(questions, endpoint, cancellation) is not null;
+    private const long Compacted = 0;
+
+    public async Task<bool> IsHealthyAsync(CancellationToken cancellation) =>
+        await EtcdStatus.AskAsync(questions, endpoint, cancellation) is not null;
 
     public async Task<NodeStatusDto?> StatusAsync(CancellationToken cancellation)
     {
-        var members = EtcdMember.AskAsync(questions, endpoint, all, cancellation);
+        var members = MembersAsync(cancellation);
         if (await EtcdStatus.AskAsync(questions, endpoint, cancellation) is not { } status)
             return null;
-        return new NodeStatusDto(endpoint.Node, status.Term, status.IsLeader ? "leader" : "follower", status.Committed, status.Applied, null, 0)
+        var role = status.IsLeader ? "leader" : "follower";
+        return new NodeStatusDto(endpoint.Node, status.Term, role, status.Committed, status.Applied, null, 0)
         {
             Voters = [.. from member in await members where !member.IsLearner select member.Node],
             Learners = [.. from member in await members where member.IsLearner select member.Node],
         };
     }
 
-    /// <remarks>Counted in revisions of the key space. Determined by which revisions the node can still read.</remarks>
-    public async Task<SnapshotStatus?> ReachAsync(CancellationToken cancellation) =>
-        await EtcdReadableRevisions.AskAsync(questions, endpoint, cancellation) is var (first, latest) ? new SnapshotStatus(latest, first > 1 ? first : 0, first) : null;
+    /// <remarks>Counted in revisions of the key space. A binary search finds the oldest one that the node can still read.</remarks>
+    public async Task<SnapshotStatus?> ReachAsync(CancellationToken cancellation)
+    {
+        if (await LatestRevisionAsync(cancellation) is not { } latest)
+            return null;
+        var (first, last) = (1L, latest);
+        while (first < last)
+        {
+            var middle = first + ((last - first) / 2);
+            if (await ReadAsync(middle, cancellation) is not { } answer)
+                return null;
+            (first, last) = answer == Compacted ? (middle + 1, last) : (first, middle);
+        }
+
+        return new SnapshotStatus(latest, first > 1 ? first : 0, first);
+    }
+
+    /// <summary>The members that the node knows. A learner refuses to list them.</summary>
+    public async Task<ImmutableArray<EtcdMember>> MembersAsync(CancellationToken cancellation) =>
+        await questions.PostAsync(endpoint, EtcdSystem.ClientPort, "/v3/cluster/member/list", "{}", cancellation) is { Status: 200 } answer
+            ? EtcdMember.Of(EtcdAnswer.Parse(answer.Body), all)
+            : [];
+
+    public Task<long?> LatestRevisionAsync(CancellationToken cancellation) => ReadAsync(revision: 0, cancellation);
+
+    /// <summary>Reads an unused key as of a revision; 0 means the latest.</summary>
+    /// <returns>The latest revision, or <see cref="Compacted"/>.</returns>
+    private async Task<long?> ReadAsync(long revision, CancellationToken cancellation)
+    {
+        var request = new JsonObject { ["key"] = "AA==", ["revision"] = $"{revision}", ["serializable"] = true };
+        return await questions.PostAsync(endpoint, EtcdSystem.ClientPort, "/v3/kv/range", request.ToJsonString(), cancellation) switch
+        {
+            { Status: 200 } answer => EtcdStatus.NumberOf(EtcdAnswer.Parse(answer.Body)?["header"]?["revision"]),
+            { } refusal when refusal.Body.Contains("has been compacted", StringComparison.Ordinal) => Compacted,
+            _ => null,
+        };
+    }
 }
 
 /// <summary>The status that an etcd node reports. Available without a quorum, and from learners.</summary>
-internal sealed record EtcdStatus(long Term, bool IsLeader, long Committed, long Applied)
+/// <param name="Revision">The revision of its key space.</param>
+internal sealed record EtcdStatus(long Term, bool IsLeader, long Committed, long Applied, long Revision)
 {
-    /// <summary>The revision of its key space.</summary>
-    public long Revision { get; init; }
-
     /// <returns>Null if the node does not answer in time.</returns>
     public static async Task<EtcdStatus?> AskAsync(NodeQuestions questions, NodeEndpoint endpoint, CancellationToken cancellation) =>
         await questions.PostAsync(endpoint, EtcdSystem.ClientPort, "/v3/maintenance/status", "{}", cancellation) is { Status: 200 } answer
@@ -43,10 +79,8 @@ internal sealed record EtcdStatus(long Term, bool IsLeader, long Committed, long
                 NumberOf(status["raftTerm"]),
                 $"{status["leader"]}" == $"{status["header"]?["member_id"]}",
                 NumberOf(status["raftIndex"]),
-                NumberOf(status["raftAppliedIndex"]))
-            {
-                Revision = NumberOf(status["header"]?["revision"]),
-            }
+                NumberOf(status["raftAppliedIndex"]),
+                NumberOf(status["header"]?["revision"]))
             : null;
 
     /// <summary>The gateway writes 64-bit numbers as strings and omits zeros.</summary>
@@ -59,12 +93,6 @@ internal sealed record EtcdStatus(long Term, bool IsLeader, long Committed, long
 /// <param name="IsLearner">Whether it is a learner, which receives the log but does not vote.</param>
 internal sealed record EtcdMember(string Node, string Id, bool IsLearner)
 {
-    /// <returns>The members that the node knows. Empty if it does not answer in time, or refuses because it is a learner.</returns>
-    public static async Task<ImmutableArray<EtcdMember>> AskAsync(NodeQuestions questions, NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all, CancellationToken cancellation) =>
-        await questions.PostAsync(endpoint, EtcdSystem.ClientPort, "/v3/cluster/member/list", "{}", cancellation) is { Status: 200 } answer
-            ? Of(EtcdAnswer.Parse(answer.Body), all)
-            : [];
-
     /// <remarks>Matches members by address, because a member has no name before its first start.</remarks>
     /// <returns>Empty if a member matches no node, because a shorter list would look like a removal.</returns>
     internal static ImmutableArray<EtcdMember> Of(JsonObject? answer, IReadOnlyList<NodeEndpoint> all)
@@ -78,48 +106,6 @@ internal sealed record EtcdMember(string Node, string Id, bool IsLearner)
                select new EtcdMember(site.Node, $"{member["ID"]}", $"{member["isLearner"]}" == "true"),
         ];
         return members.Length == listed.Count ? members : [];
-    }
-}
-
-/// <summary>The revisions that an etcd node can still read from its own state.</summary>
-/// <param name="First">The oldest readable revision; 1 if nothing was compacted.</param>
-/// <param name="Latest">The latest applied revision.</param>
-internal sealed record EtcdReadableRevisions(long First, long Latest)
-{
-    private const long Compacted = 0;
-
-    /// <summary>Finds the oldest readable revision by binary search.</summary>
-    /// <returns>Null if the node does not answer in time.</returns>
-    public static async Task<EtcdReadableRevisions?> AskAsync(NodeQuestions questions, NodeEndpoint endpoint, CancellationToken cancellation)
-    {
-        if (await LatestAsync(questions, endpoint, cancellation) is not { } latest)
-            return null;
-        var (first, last) = (1L, latest);
-        while (first < last)
-        {
-            var middle = first + ((last - first) / 2);
-            if (await ReadAsync(questions, endpoint, middle, cancellation) is not { } answer)
-                return null;
-            (first, last) = answer == Compacted ? (middle + 1, last) : (first, middle);
-        }
-
-        return new EtcdReadableRevisions(first, latest);
-    }
-
-    /// <inheritdoc cref="AskAsync"/>
-    public static Task<long?> LatestAsync(NodeQuestions questions, NodeEndpoint endpoint, CancellationToken cancellation) => ReadAsync(questions, endpoint, 0, cancellation);
-
-    /// <summary>Reads an unused key as of a revision; 0 means the latest.</summary>
-    /// <returns>The latest revision, or <see cref="Compacted"/>. Null if no valid answer arrives in time.</returns>
-    private static async Task<long?> ReadAsync(NodeQuestions questions, NodeEndpoint endpoint, long revision, CancellationToken cancellation)
-    {
-        var request = new JsonObject { ["key"] = "AA==", ["revision"] = $"{revision}", ["serializable"] = true };
-        return await questions.PostAsync(endpoint, EtcdSystem.ClientPort, "/v3/kv/range", request.ToJsonString(), cancellation) switch
-        {
-            { Status: 200 } answer => EtcdStatus.NumberOf(EtcdAnswer.Parse(answer.Body)?["header"]?["revision"]),
-            { } refusal when refusal.Body.Contains("has been compacted", StringComparison.Ordinal) => Compacted,
-            _ => null,
-        };
     }
 }
 

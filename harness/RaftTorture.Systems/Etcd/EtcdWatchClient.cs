@@ -49,11 +49,9 @@ internal sealed class EtcdWatchClient(Uri node, EtcdClient plain) : IClient
     private static Value EventOf(JsonNode? change) => Value.Of(
     [
         ValueText.Read($"{change?["kv"]?["mod_revision"]}", ValueShape.Scalar),
-        Value.Of(Decoded(change?["kv"]?["key"])),
-        $"{change?["type"]}" == "DELETE" ? Value.Absent : ValueText.Read(Decoded(change?["kv"]?["value"]), ValueShape.Scalar),
+        Value.Of(EtcdClient.Decoded(change?["kv"]?["key"])),
+        $"{change?["type"]}" == "DELETE" ? Value.Absent : ValueText.Read(EtcdClient.Decoded(change?["kv"]?["value"]), ValueShape.Scalar),
     ]);
-
-    private static string Decoded(JsonNode? base64) => Encoding.UTF8.GetString(Convert.FromBase64String($"{base64}"));
 
     /// <summary>
     /// Receives events. If an error follows some events, they are still returned, and the next operation opens a new stream.

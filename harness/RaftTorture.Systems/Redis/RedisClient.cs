@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Workloads;
+using static RaftTorture.Systems.Described.OperationSyntax;
 
 namespace RaftTorture.Systems.Redis;
 
@@ -83,7 +84,4 @@ internal sealed class RedisClient(Func<CancellationToken, Task<string>> askMaste
     private static async Task<Completion> WaitAsync(RespConnection connection, Completion done, CancellationToken deadline) =>
         await connection.AskAsync(deadline, "WAIT", "1", $"{ReplicaTimeoutMs}") is RespReply.Number { Content: > 0 } ? done
         : new Completion.Unknown("no replica confirmed the write");
-
-    private static Completion Unclear(Operation operation, string words) =>
-        operation.F == Functions.Read ? new Completion.Fail(words) : new Completion.Unknown(words);
 }

@@ -1,6 +1,7 @@
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Workloads;
+using static RaftTorture.Systems.Described.OperationSyntax;
 
 namespace RaftTorture.Systems.ZooKeeper;
 
@@ -36,8 +37,7 @@ internal sealed class ZooKeeperClient(string authority, bool isCurrent) : IClien
         {
             _session.Dispose();
             _session = null;
-            var words = silent is OperationCanceledException ? "no answer in time" : silent.Message;
-            return operation.F == Functions.Read ? new Completion.Fail(words) : new Completion.Unknown(words);
+            return Unclear(operation, silent is OperationCanceledException ? "no answer in time" : silent.Message);
         }
     }
 

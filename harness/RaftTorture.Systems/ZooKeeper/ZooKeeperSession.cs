@@ -182,13 +182,7 @@ internal sealed class JuteWriter
         return this;
     }
 
-    public JuteWriter Long(long number)
-    {
-        Span<byte> bytes = stackalloc byte[sizeof(long)];
-        BinaryPrimitives.WriteInt64BigEndian(bytes, number);
-        _bytes.Write(bytes);
-        return this;
-    }
+    public JuteWriter Long(long number) => Int((int)(number >> 32)).Int((int)number);
 
     public JuteWriter Bool(bool isSo)
     {

@@ -191,7 +191,7 @@ public sealed class InferenceTests
         var status = new StatusInference(WithStatus, All, Samples(node => $"role: {node.Role}\nterm: {node.Term}\n")).Find()!;
 
         Assert.That(status.Leaders, Is.EqualTo(new[] { All[0], All[0], All[0], All[1] }));
-        Assert.That(AnswerField.Parse(status.Term.Single()).From(Answer(200, "role: leader\nterm: 17\n")), Is.EqualTo("17"));
+        Assert.That(Extraction.Parse(status.Term.Single()).From(Answer(200, "role: leader\nterm: 17\n")), Is.EqualTo("17"));
     }
 
     [Test]
