@@ -8,8 +8,6 @@ namespace RaftTorture.Campaigns;
 
 /// <summary>One run of a campaign.</summary>
 /// <param name="Number">Its index in the campaign, from 0.</param>
-/// <param name="World">The world it runs in.</param>
-/// <param name="System">The system under test.</param>
 /// <param name="Workload">The workload; null if the seed chooses it, or if the system's default applies.</param>
 /// <param name="Nemesis">The faults; null if the seed chooses them, or if the system's default applies.</param>
 /// <param name="Seed">The seed from which all other choices are derived.</param>

@@ -56,82 +56,66 @@ public sealed record CampaignPlan
 
     /// <summary>The findings of earlier campaigns, which are replayed first; null for none. A plan file cannot set them.</summary>
     [JsonInclude]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<Reproducer>? Known { get; init; }
 
     /// <summary>The failures and replays that earlier campaigns have recorded for this build and its baseline; null for none.</summary>
     [JsonInclude]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<TestResult>? Earlier { get; init; }
 
     /// <summary>The <see cref="TriedTests"/> of earlier validations; null for none.</summary>
     [JsonInclude]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? Tried { get; init; }
 
     /// <summary>For each activity, the <see cref="Lockstep.Fuzz.ActivityMemory.Ages"/> of its fault classes; null for none.</summary>
     [JsonInclude]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyDictionary<string, IReadOnlyDictionary<string, int>>? ClassAges { get; init; }
 
     /// <summary>The id of the tested build, which each of its results carries.</summary>
     [JsonInclude]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal string? Build { get; init; }
 
     /// <summary>The older build with which a validation compares its failures; null for none.</summary>
     [JsonInclude]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal Baseline? Baseline { get; init; }
 
     /// <summary>The commit of the system under test; null if it is not known.</summary>
     [JsonInclude]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal string? Commit { get; init; }
 
     /// <summary>The working directory, relative to the root of the repository of <see cref="Commit"/>.</summary>
     [JsonInclude]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal string? Folder { get; init; }
 
     /// <summary>Why no power cut can test a system that keeps data, and what to do about it; otherwise null.</summary>
     [JsonInclude]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal string? WhyNoPowerCuts { get; init; }
 
     /// <summary>The methods of a <see cref="Validation"/>; null for any other campaign. A plan file cannot set them.</summary>
     [JsonInclude]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<Method>? Methods { get; init; }
 
     /// <summary>The rules, activities and operations that a validation owes; null if it owes those that its results name.</summary>
     [JsonInclude]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? Subjects { get; init; }
 
     /// <summary>Whether it is a <see cref="Retest"/>.</summary>
     [JsonInclude]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool IsRetest { get; init; }
 
     /// <summary>The workloads and faults that a validation's real-time tests use besides the default; null for none.</summary>
     [JsonInclude]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<RunLoad>? Loads { get; init; }
 
     /// <summary>Why a validation cannot run some of the operation tests, by their names; null in any other campaign.</summary>
     [JsonInclude]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyDictionary<string, string>? SkippedOperations { get; init; }
 
     /// <summary>The values of the system's options that a validation does not select, as <c>reads=lease</c>; null for none.</summary>
     [JsonInclude]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? UntestedOptions { get; init; }
 
     /// <summary>The findings and gaps that the target file of a validation expects; null for none.</summary>
     [JsonInclude]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal Expectations? Expected { get; init; }
 
     /// <summary>What the user of a validation can change.</summary>

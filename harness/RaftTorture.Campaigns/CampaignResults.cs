@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Scenarios.Plans;
@@ -8,7 +7,6 @@ namespace RaftTorture.Campaigns;
 /// <summary>The recorded results of a campaign, in any order and possibly from several machines.</summary>
 /// <param name="Results">Results of cases. If a case ran twice, the worse verdict counts.</param>
 /// <param name="Reruns">Results of repeated failures in real worlds.</param>
-/// <param name="Stories">Results of shrinking.</param>
 public sealed record CampaignResults(
     IReadOnlyList<CaseResult> Results, IReadOnlyList<CaseResult> Reruns, IReadOnlyList<ShrunkFailure> Stories)
 {
@@ -23,7 +21,6 @@ public sealed record CampaignResults(
 }
 
 /// <summary>The result of a case: one line of the campaign's journal.</summary>
-/// <param name="Case">The number of the case.</param>
 /// <param name="Validity">The verdict. Unknown runs are counted separately, never as valid.</param>
 public sealed record CaseResult(int Case, Validity Validity)
 {
@@ -52,18 +49,15 @@ public sealed record CaseResult(int Case, Validity Validity)
     public int? Faults { get; init; }
 
     /// <summary>Null unless the case is a real-time run, and in journals of earlier versions.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RunConditions? Conditions { get; init; }
 
     /// <summary>The run's directory, relative to the campaign's; null if the seed alone repeats the run.</summary>
     public string? Directory { get; init; }
 
     /// <summary>The case of a validation, whose schedule depends on the results so far; null in any other campaign.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public CampaignCase? Ran { get; init; }
 
     /// <summary>Whether the line only says that the case has begun. A later line has its result.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasOnlyBegun { get; init; }
 
     /// <summary>The results of the tests of a validation's case.</summary>
@@ -73,19 +67,15 @@ public sealed record CaseResult(int Case, Validity Validity)
     public IReadOnlyList<SubjectStatus> Subjects { get; init; } = [];
 
     /// <summary>How much of the budget was used when the case ended. A resumed validation continues from there.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public double SpentSeconds { get; init; }
 
     /// <summary>Whether an interruption has ended the case early, so that a resumed validation must continue its work.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsInterrupted { get; init; }
 
     /// <summary>Whether its method cannot run here, or not with this system. The sentence says why.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsLeftOut { get; init; }
 
     /// <summary>Whether the cluster could not be started or reached. In <c>target check</c>, that ends the validation.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsUnusable { get; init; }
 
     /// <summary>The output of a <c>target check</c> in which a step has failed without being a finding.</summary>
@@ -95,22 +85,18 @@ public sealed record CaseResult(int Case, Validity Validity)
     public IReadOnlyList<string> Lacks { get; init; } = [];
 
     /// <summary>The forecast that was made before this case; null for any but the first sweep of a validation.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Forecast? Forecast { get; init; }
 
     /// <summary>The settings of the target file that the world has ignored, such as those of a container.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>Names the disk if the store was full during the case; otherwise null.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? Trouble { get; init; }
 
     /// <summary>The <see cref="RunRecord.SystemVersion"/> that it has tested; null if that is not known.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? SystemVersion { get; init; }
 
     /// <summary>The cluster size of a real-time test.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int? Nodes { get; init; }
 
     internal IEnumerable<Occurrence> Occurrences => Tests.Select(test => test.Evidence).OfType<Occurrence>();
@@ -138,7 +124,6 @@ public sealed record CaseResult(int Case, Validity Validity)
     }
 
     /// <summary>Says what a real-time run, a simulated run or a <c>target check</c> shows about a finding that it has replayed.</summary>
-    /// <param name="failures">The failures of the run.</param>
     internal IEnumerable<TestResult> AsReplayOf(Reproducer known, IReadOnlyList<TrialOutcome.Failed> failures)
     {
         var whyNoPass = Validity == Validity.Unknown || IsUnusable || (Validity == Validity.Invalid && failures is [])

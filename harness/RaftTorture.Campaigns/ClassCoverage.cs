@@ -67,8 +67,15 @@ internal sealed class FaultClasses(
         var next = Activities.Select(activity => (activity, Ages: AgesAfter(activity))).Where(each => each.Ages.Count > 0).ToDictionary();
         return next.Count > 0 ? next : null;
 
-        IReadOnlyDictionary<string, int> AgesAfter(string activity) => StatesOf(activity).ToDictionary(each => each.Key, each =>
-            each.State == ClassState.Covered ? 1 : each.State == ClassState.Earlier ? Math.Max(1, each.Age) + 1 : 0);
+        IReadOnlyDictionary<string, int> AgesAfter(string activity) =>
+            StatesOf(activity).ToDictionary(each => each.Key, each => NextAge(each.State, each.Age));
+
+        static int NextAge(ClassState state, int age) => state switch
+        {
+            ClassState.Covered => 1,
+            ClassState.Earlier => Math.Max(1, age) + 1,
+            _ => 0,
+        };
     }
 
     private IEnumerable<(string Key, ClassState State, int Age)> StatesOf(string activity)

@@ -1,4 +1,3 @@
-using RaftTorture.Lockstep;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
@@ -42,8 +41,10 @@ internal static class ExpectedSection
         var isFixed = validation.Known.FirstOrDefault(each => each.Id == id) is { } known
             ? validation.IsFixed(known)
             : validation.Coverage.Rules.Any(rule => rule.Name == id && rule.HasPassed);
-        return HasOccurred(id, validation) || (validation.IsRetest && !isFixed) ? null
-            : isFixed ? $"{id} no longer reproduces: remove it from the expected findings"
-            : $"{id} was not seen, but it has not been replayed often enough to count as fixed";
+        if (HasOccurred(id, validation))
+            return null;
+        if (isFixed)
+            return $"{id} no longer reproduces: remove it from the expected findings";
+        return validation.IsRetest ? null : $"{id} was not seen, but it has not been replayed often enough to count as fixed";
     }
 }

@@ -7,7 +7,6 @@ namespace RaftTorture.Campaigns;
 
 /// <summary>One of several equal parts of a campaign, for running on several machines.</summary>
 /// <param name="Index">From 1.</param>
-/// <param name="Count">The number of shards.</param>
 public sealed record Shard(int Index, int Count)
 {
     public static readonly Shard Whole = new(1, 1);

@@ -14,7 +14,6 @@ public sealed record SubjectStatus(string Name, Validity Validity, string Why)
     public bool IsSkipped { get; init; }
 
     /// <summary>Whether an operation test has ended with a warning.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasWarning { get; init; }
 
     /// <summary>Whether the time was up before it had all its attempts.</summary>
@@ -24,7 +23,6 @@ public sealed record SubjectStatus(string Name, Validity Validity, string Why)
     public string? FailedSetup { get; init; }
 
     /// <summary>The behaviour of the system that was seen to block the test, or null. More time would not remove it.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Obstacle { get; init; }
 
     /// <summary>The number of possible single-fault tests of the activity; 0 if its steps were not counted.</summary>
@@ -37,25 +35,20 @@ public sealed record SubjectStatus(string Name, Validity Validity, string Why)
     public int Combined { get; init; }
 
     /// <summary>The fault classes of the activity; null for other items, and in journals of earlier versions.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ClassCoverage? Coverage { get; init; }
 
     /// <summary>The state of each of those classes, by its key; null if there is none, and in journals of earlier versions.</summary>
     [JsonInclude]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyDictionary<string, ClassState>? Classes { get; init; }
 
     /// <summary>The kinds of faults in the activity's failed tests, whose classes count as covered too; null if there is none.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? FailedFaults { get; init; }
 
     /// <summary>The result of each of the activity's tests of known bugs, by id; null if there is none.</summary>
     [JsonInclude]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyDictionary<string, KnownBugResult>? KnownBugs { get; init; }
 
     /// <summary>The steps of the activity, from which an interrupted search continues; null if they were not counted.</summary>
     [JsonInclude]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal CountedSteps? Counted { get; init; }
 }

@@ -4,9 +4,7 @@ using RaftTorture.Lockstep;
 namespace RaftTorture.Campaigns;
 
 /// <summary>The number of runs of one system in one world, by verdict.</summary>
-/// <param name="IsControl">Whether the system is a control.</param>
 /// <param name="Asked">The number of runs in the plan.</param>
-/// <param name="Seconds">The total duration of the runs.</param>
 /// <param name="Operations">The total number of operations that clients started.</param>
 /// <param name="Detection">The cost of the first invalid run; null if there was none.</param>
 public sealed record SystemCount(
@@ -58,7 +56,6 @@ public sealed record SystemCount(
 
 /// <summary>The cost of finding the first violation, if the cases had run one after the other.</summary>
 /// <param name="Runs">The number of runs, including the invalid one.</param>
-/// <param name="Seconds">Their total duration.</param>
 public sealed record DetectionCost(int Runs, double Seconds)
 {
     internal static DetectionCost? Of(CaseResult[] played)

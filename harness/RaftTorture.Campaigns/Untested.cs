@@ -19,10 +19,12 @@ internal sealed class Untested(ValidationSummary validation)
         [.. Prerequisite.All.IntersectBy(validation.Cases.SelectMany(each => LacksOf(each.Result!)), each => each.Id)];
 
     /// <summary>The reason for everything that a longer validation would have tested.</summary>
-    public NotTested Late => field ??=
-        validation.HasStopped ? new(GapKind.Time, "the validation ended at its first finding", $"Leave out {Validation.StopFlag}")
-        : !validation.IsComplete ? new(GapKind.Time, "the validation has not finished")
-        : new(GapKind.Time, "the time was up", _coverage.MayTestMore ? _coverage.BudgetAdvice() : null);
+    public NotTested Late => field ??= validation switch
+    {
+        { HasStopped: true } => new(GapKind.Time, "the validation ended at its first finding", $"Leave out {Validation.StopFlag}"),
+        { IsComplete: false } => new(GapKind.Time, "the validation has not finished"),
+        _ => new(GapKind.Time, "the time was up", _coverage.MayTestMore ? _coverage.BudgetAdvice() : null),
+    };
 
     /// <param name="name">A rule, an activity, an operation, a real-time situation, or the method itself.</param>
     /// <returns>Null if it was tested.</returns>

@@ -150,9 +150,12 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
         var classes = MergeStates(same.Select(item => item.Classes));
         return best with
         {
-            Why = pairs > 0 && best.HasPassed ? $"no finding in {counts}"
-                : pairs > 0 && best.Validity == Validity.Invalid ? $"it failed, with {counts} tried"
-                : failedSetup ?? best.Why,
+            Why = (pairs, best.Validity) switch
+            {
+                ( > 0, Validity.Valid) => $"no finding in {counts}",
+                ( > 0, Validity.Invalid) => $"it failed, with {counts} tried",
+                _ => failedSetup ?? best.Why,
+            },
             FailedSetup = failedSetup,
             Combined = combined,
             Coverage = classes is not null ? ClassCoverage.Count(classes.Values)

@@ -63,10 +63,12 @@ public sealed record ValidationSummary : CampaignSummary
         : [.. Entries.Where(entry => entry.Any(each => each.Expected is null && Known.All(known => known.Id != each.Id)))];
 
     /// <summary>Such as "1 finding; 17 rules and 612 tests passed".</summary>
-    public override string Summary =>
-        Coverage.FailedCheck is not null && Findings is [] ? "nothing was tested, because target check failed"
-        : IsRetest ? Retest.Summarize(Retests) + (NewFindings.Count() is > 0 and var count ? $"; {Count(count, "new finding")}" : "")
-        : $"{SummarizeFindings()}; {SummarizeMethods()}";
+    public override string Summary => this switch
+    {
+        { Coverage.FailedCheck: not null, Findings: [] } => "nothing was tested, because target check failed",
+        { IsRetest: false } => $"{SummarizeFindings()}; {SummarizeMethods()}",
+        _ => Retest.Summarize(Retests) + (NewFindings.Any() ? $"; {Count(NewFindings.Count(), "new finding")}" : ""),
+    };
 
     /// <summary>The situations of the real-time tests, each once, with the reason of <see cref="WhyNotTested"/>.</summary>
     internal IEnumerable<SituationCoverage> Situations => Coverage.Situations.GroupBy(each => each.Name).Select(same => same.First() with
@@ -118,15 +120,17 @@ public sealed record ValidationSummary : CampaignSummary
     [
         .. Results.HasOtherBuild ? ["some results are from another build than the one that it began with"] : Array.Empty<string>(),
         .. Results.Unfinished.Where(_ => IsComplete).Select(each => $"the result of '{each}' is missing"),
-        .. Coverage.FailedCheck is { } check ? [$"target check failed: {check.Sentence}"]
-            : IsRetest ? Retests.Where(each => each is { Status: not RetestStatus.Fixed, IsAccepted: false }).Select(each => each.Sentence)
-            : Obligations.Unmet(Untested).Select(Plan.Audience.Reword),
+        .. Coverage.FailedCheck is { } check ? [$"target check failed: {check.Sentence}"] : Unmet,
         .. UnexplainedForecastFailures.Select(failure => $"a test of the forecast failed, and no later test did: {failure}"),
         .. Findings.Where(each => !each.IsAccepted && !each.IsBlamed)
             .Select(each => $"{each.Id} may be a regression: {each.Baseline!.Basis}"),
         .. Outstanding.Select(known => Plan.Audience.WithEdit(
             $"{known.Id} did not occur again, but an earlier validation saw it on this very build", "Fix it, or list it under 'expected'")),
     ];
+
+    private IEnumerable<string> Unmet => IsRetest
+        ? Retests.Where(each => each is { Status: not RetestStatus.Fixed, IsAccepted: false }).Select(each => each.Sentence)
+        : Obligations.Unmet(Untested).Select(Plan.Audience.Reword);
 
     /// <summary>The forecast does not name its failures. It leaves that to the sweeps, which run the same tests.</summary>
     private IEnumerable<string> UnexplainedForecastFailures => Results[Method.Rules].Failures.Concat(Results[Method.Fuzz].Failures).Any()
@@ -175,7 +179,8 @@ public sealed record ValidationSummary : CampaignSummary
 
         string?[] parts =
         [
-            blamed > 0 ? Count(blamed, noun) : undecided == 0 ? $"no {noun}" : null,
+            blamed > 0 ? Count(blamed, noun) : null,
+            blamed + undecided == 0 ? $"no {noun}" : null,
             undecided > 0 ? Count(undecided, $"possible {noun}") : null,
             openBugs > 0 ? Count(openBugs, "open bug") : null,
         ];

@@ -14,27 +14,17 @@ internal static class CiJobOutput
 
     private const string Cut = "\n\nThis summary was cut. The artifacts have all of it.\n";
 
-    private static string? SummaryFile => Environment.GetEnvironmentVariable("GITHUB_STEP_SUMMARY") is { Length: > 0 } path ? path : null;
+    public static void Summarize(RunRecord record, Action<string> warn) => Summarize(() => RunMarkdown.Render(record), warn);
 
-    /// <summary>Appends the summary of a run. A failure does not affect its verdict.</summary>
-    public static void Summarize(RunRecord record, Action<string> warn)
+    /// <summary>Appends to the summary, if there is one. A failure does not affect the verdict.</summary>
+    public static void Summarize(Func<string> render, Action<string> warn)
     {
-        try
-        {
-            if (SummaryFile is not null)
-                Summarize(RunMarkdown.Render(record));
-        }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-        {
-            warn($"{SummaryFile} could not be written: {refused.Message}");
-        }
+        if (Environment.GetEnvironmentVariable("GITHUB_STEP_SUMMARY") is { Length: > 0 } path)
+            FileErrors.Try(() => Append(path, render()), problem => warn($"{path} could not be written: {problem}"));
     }
 
-    /// <summary>Appends to the summary, if there is one.</summary>
-    public static void Summarize(string markdown)
+    private static void Append(string path, string markdown)
     {
-        if (SummaryFile is not { } path)
-            return;
         var text = Encoding.UTF8.GetBytes($"{markdown}\n");
         using var file = new FileStream(path, FileMode.Append);
         var room = MostSummaryBytes - file.Length - Cut.Length;

@@ -24,7 +24,7 @@ public sealed class Interrupt : IDisposable
     private long? _first;
 
     /// <param name="answer">Printed at the first Ctrl-C.</param>
-    public Interrupt(string answer = "Healing the cluster, then checking what was recorded. Press Ctrl-C again to quit at once.")
+    public Interrupt(string answer = "Healing the cluster, then checking what was recorded.")
     {
         _answer = answer;
         _signals =
@@ -56,7 +56,7 @@ public sealed class Interrupt : IDisposable
         if (!IsFirst())
             return;
         Cancel();
-        Console.Error.WriteLine(_answer);
+        Console.Error.WriteLine($"{_answer} Press Ctrl-C again to quit at once.");
     }
 
     private void Cancel()

@@ -1,7 +1,6 @@
 using System.Reflection;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running;
-using RaftTorture.Systems;
 
 namespace RaftTorture.Cli;
 

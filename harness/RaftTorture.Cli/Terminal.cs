@@ -1,4 +1,5 @@
 using System.Text;
+using RaftTorture.Reporting.Markup;
 using Spectre.Console;
 
 namespace RaftTorture.Cli;
@@ -32,6 +33,13 @@ public static class Terminal
 
     public static bool IsTerminal(TextWriter output) =>
         (ReferenceEquals(output, Console.Out) && !Console.IsOutputRedirected) || (ReferenceEquals(output, Console.Error) && !Console.IsErrorRedirected);
+
+    /// <summary>Prints lines that may quote the system under test, with their control characters made visible.</summary>
+    public static void WriteLines(this TextWriter output, params IEnumerable<string> lines)
+    {
+        foreach (var line in lines)
+            output.WriteLine(VisibleText.Of(line));
+    }
 
     /// <summary>Drops the spaces at the end of each line, with which tables pad their last column.</summary>
     private sealed class TrimmingWriter(TextWriter output) : TextWriter

@@ -37,9 +37,10 @@ public sealed record ResolvedPlan(Plan Plan, SystemFactory? System)
         system ??= FindSystem(written);
         var plan = SystemCatalog.WithCustomFaults(written, system);
         var notes = ImmutableArray.CreateBuilder<string>();
-        plan = system?.ComposeNodes is { } services ? InCompose(plan, origin, services, notes.Add)
-            : plan.Has.World ? plan
-            : plan with { World = DefaultWorld(plan, origin, system, notes.Add) };
+        if (system?.ComposeNodes is { } services)
+            plan = InCompose(plan, origin, services, notes.Add);
+        else if (!plan.Has.World)
+            plan = plan with { World = DefaultWorld(plan, origin, system, notes.Add) };
         if (!plan.Has.Workload && system is not null && !plan.Traits().IsStepped
             && SystemCatalog.WithSupportedWorkload(plan, system) is { Has.Workload: true } other)
             plan = other;
@@ -47,12 +48,11 @@ public sealed record ResolvedPlan(Plan Plan, SystemFactory? System)
 
         // A file of the reference system keeps the documented folder, whatever its workload.
         var keepsName = plan.Has.Name || (origin != PlanOrigin.CommandLine && plan.System == Plan.ReferenceSystem);
+        var nodes = system?.ComposeNodes is null ? Episode.NodesFor(plan) : plan.Nodes;
         plan = plan with
         {
             Name = keepsName ? plan.Name : DefaultName(plan, system),
-            Nodes = Rule.OfTrial(plan) is { } rule ? [.. plan.Nodes.Take(rule.NodeCount)]
-                : system?.ComposeNodes is null ? Episode.NodesFor(plan)
-                : plan.Nodes,
+            Nodes = Rule.OfTrial(plan) is { } rule ? [.. plan.Nodes.Take(rule.NodeCount)] : nodes,
             Revision = plan.Revision is 1 or 2 ? null : plan.Revision,
             Workload = plan.Workload,
             Nemesis = !plan.Has.Nemesis && OperatingSystem.IsWindows() ? plan.Nemesis.Remove("pause") : plan.Nemesis, // It cannot pause.

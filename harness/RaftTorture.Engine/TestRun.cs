@@ -41,7 +41,6 @@ namespace RaftTorture.Engine;
 /// </list>
 /// A plan of the <c>lockstep</c> world must name one trial. A <c>Sweep</c> runs many.
 /// </remarks>
-/// <param name="Plan">What to run.</param>
 /// <param name="CreateDirectory">Creates the run directory. Not called if the plan is refused.</param>
 public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
 {
@@ -144,9 +143,9 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         directory.WriteChecks((System?.Checks(Plan) ?? new NodeChecks()) with { ClockStartNs = journal.Clock.StartNs });
         var environment = EnvironmentOf(node, journal.Clock);
         if (cluster.Voters is { } voters)
-            environment = [.. environment, new(RunRecord.Voters, $"{voters}")];
+            environment.Add(new(RunRecord.Voters, $"{voters}"));
         if (!cluster.ReportsFollowerTerms)
-            environment = [.. environment, RunRecord.OnlyLeaders];
+            environment.Add(RunRecord.OnlyLeaders);
         var workload = Workload ?? WorkloadOf(Plan, cluster);
         RunEvidence evidence;
         ClusterException? startFailure = null;
@@ -177,9 +176,9 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         }
         finally
         {
-            environment = [.. environment, new(RunRecord.Lateness, $"{lateness.Since(Phase.Quiet, journal.Phases).Percent}")];
+            environment.Add(new(RunRecord.Lateness, $"{lateness.Since(Phase.Quiet, journal.Phases).Percent}"));
             if (journal.Snapshots is { } snapshots)
-                environment = [.. environment, new(RunRecord.Snapshots, $"{snapshots}")];
+                environment.Add(new(RunRecord.Snapshots, $"{snapshots}"));
             await teardown.DisposeAsync();
         }
 
@@ -193,7 +192,7 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
 
         var verdict = startFailure is null ? await DecideAsync() : RunVerdict.FailedStart(startFailure);
         if (verdict.Validity == Validity.Invalid)
-            environment = [.. environment, .. cluster.Commands.Select(each => NodeCommand.ToEntry(each.Node, each.Words, directory.Path))];
+            environment.AddRange(cluster.Commands.Select(each => NodeCommand.ToEntry(each.Node, each.Words, directory.Path)));
         var record = new RunRecord(
             plan, evidence.History, evidence.Receipts, [.. journal.Leaders], [.. journal.Phases], verdict, [.. environment])
         {
@@ -327,7 +326,7 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         cluster?.Operations ?? []);
 
     /// <summary>Describes the environment, for somebody who wants to reproduce the run.</summary>
-    private KeyValuePair<string, string>[] EnvironmentOf(string node, RunClock clock) =>
+    private List<KeyValuePair<string, string>> EnvironmentOf(string node, RunClock clock) =>
     [
         new("raft-torture", Version),
         new("node", node),
@@ -365,7 +364,6 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
 
 /// <summary>A finished run.</summary>
 /// <param name="Record">Everything that it recorded, with the verdict.</param>
-/// <param name="Directory">Its files.</param>
 /// <param name="StartFailure">Why the cluster did not start; null if it did. The verdict is then unknown.</param>
 public sealed record TestRunResult(RunRecord Record, RunDirectory Directory, ClusterException? StartFailure)
 {

@@ -8,7 +8,6 @@ namespace RaftTorture.Testing;
 /// <summary>The test that has started a run, as <c>dotnet test</c> selects it.</summary>
 /// <param name="Name">Its full name; null if it was not found.</param>
 /// <param name="Assembly">Its assembly; null if it was not found.</param>
-/// <param name="IsNUnit">Whether NUnit runs it.</param>
 internal sealed record CallingTest(string? Name, Assembly? Assembly, bool IsNUnit)
 {
     /// <summary>

@@ -56,7 +56,6 @@ internal static class NetnsProcess
     }
 
     /// <summary>The entry point of the child process. Closing its standard input interrupts the run.</summary>
-    /// <param name="path">The run directory.</param>
     /// <param name="type">The type that has the function.</param>
     /// <param name="function">The function that makes the system.</param>
     /// <returns>The exit code.</returns>

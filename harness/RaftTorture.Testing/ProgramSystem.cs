@@ -219,15 +219,15 @@ public sealed class ProgramSystem(params ImmutableArray<string> command) : ISyst
             throw new PlanException(
                 $"the placeholder {{{unknown}}} is unknown: choose from "
                 + string.Join(' ', known.Keys.Order(StringComparer.Ordinal).Select(word => $"{{{word}}}")));
-        var keepsCommand = command.IsEmpty && TargetFile is not null;
-        return target with
+        target = target with
         {
             Name = Name,
             Environment = target.Environment.SetItems(environment),
             UsesSharedDirectory = target.UsesSharedDirectory || templates.Any(word => word.Uses("shared")),
-            Command = keepsCommand ? target.Command : Container is null ? words : [],
-            Arguments = keepsCommand ? target.Arguments : Container is null ? [] : words,
         };
+        if (command.IsEmpty && TargetFile is not null)
+            return target;
+        return Container is null ? target with { Command = words, Arguments = [] } : target with { Command = [], Arguments = words };
     }
 }
 

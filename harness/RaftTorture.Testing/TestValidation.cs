@@ -58,11 +58,14 @@ internal static class TestValidation
         return new Verdict(name, validity, $"{outcome.Summary}\n\n{text}") { Facts = [new(FailedRun.AttachmentFact, report)] };
     }
 
-    private static string WorldOf(Plan template, ISystem system) =>
-        template.Has.World ? template.World
-        : system is ProgramSystem { NeedsImages: true } ? WorldCatalog.Docker
-        : ValidationSubject.WhyNoNamespaces() is null ? WorldCatalog.Netns
-        : WorldCatalog.Local;
+    private static string WorldOf(Plan template, ISystem system)
+    {
+        if (template.Has.World)
+            return template.World;
+        if (system is ProgramSystem { NeedsImages: true })
+            return WorldCatalog.Docker;
+        return ValidationSubject.WhyNoNamespaces() is null ? WorldCatalog.Netns : WorldCatalog.Local;
+    }
 
     private static ValidationSubject SubjectOf(Func<ISystem> makeSystem, ISystem system, Plan template)
     {

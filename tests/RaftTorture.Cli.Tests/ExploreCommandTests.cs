@@ -12,7 +12,7 @@ public class ExploreCommandTests
         Assert.That(answer.Output, Does.Contain("ElectionSafety: n1 and n3 both lead term 1").And.Contain("   1. n1 starts an election"));
     }
 
-    [TestCase("--late-messages 0", ExitCode.Valid, "searched completely, no invariant broke")]
+    [TestCase("--nodes 2", ExitCode.Valid, "searched completely, no invariant broke")]
     [TestCase("--depth 2", ExitCode.Unknown, "not searched completely, no invariant broke so far")]
     [TestCase("--time-limit 0", ExitCode.Unknown, "not searched completely, no invariant broke so far")]
     public async Task The_output_says_whether_the_model_was_searched_completely(string flags, int exitCode, string words)

@@ -44,7 +44,7 @@ public class VerdictAgreementTests
         var part = CampaignDirectory.At(Path.Combine(_folder.FullName, "part"), new(shard.Plan, "", shard.Shard));
         File.WriteAllLines(part.In("cases.jsonl"), shard.Cases.Select(e => JsonSerializer.Serialize(e.Result, JsonSerializerOptions.Web)));
         Assert.That(CampaignResultWriter.Write(
-            shard, part.Path, null, TextWriter.Null, TextWriter.Null, new(".", [])), Is.EqualTo(ExitCode.Of(runs)));
+            shard, part.Path, null, TextWriter.Null, _ => { }, new(".", [])), Is.EqualTo(ExitCode.Of(runs)));
 
         var merge = await Invocation.OfAsync("merge", part.Path, "--out", _folder.FullName);
 
@@ -78,7 +78,7 @@ public class VerdictAgreementTests
     private string[] Write(CampaignSummary summary)
     {
         using var output = new StringWriter();
-        return Verdicts(CampaignResultWriter.Write(summary, _folder.FullName, trend: null, output, output, new(".", [])), $"{output}");
+        return Verdicts(CampaignResultWriter.Write(summary, _folder.FullName, trend: null, output, output.WriteLine, new(".", [])), $"{output}");
     }
 
     /// <summary>Reads the verdict of each output that exists.</summary>

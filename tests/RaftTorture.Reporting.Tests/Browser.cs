@@ -63,6 +63,22 @@ internal sealed class Browser : IAsyncDisposable
     }
 }
 
+/// <summary>Tests that share one browser.</summary>
+public abstract class BrowserFixture
+{
+    private protected Browser Chromium { get; private set; } = null!;
+
+    [OneTimeSetUp]
+    public async Task StartBrowser() => Chromium = await Browser.StartAsync();
+
+    [OneTimeTearDown]
+    public async Task StopBrowser()
+    {
+        if (Chromium is not null)
+            await Chromium.DisposeAsync();
+    }
+}
+
 /// <summary>What a reader does without a mouse.</summary>
 internal static class KeyboardActions
 {

@@ -17,7 +17,7 @@ public class ChartTests
     [Test]
     public void A_power_of_ten_is_the_same_height_everywhere_on_a_logarithmic_scale()
     {
-        var scale = new LogScale(1e6, 1e9);
+        var scale = Scale.Logarithmic(1e6, 1e9);
 
         Assert.That(scale.Fraction(1e7) - scale.Fraction(1e6), Is.EqualTo(scale.Fraction(1e9) - scale.Fraction(1e8)).Within(1e-9));
         Assert.That(scale.Ticks.Select(tick => tick.Label), Is.EqualTo(new[] { "1 ms", "10 ms", "100 ms", "1 s" }));

@@ -9,23 +9,11 @@ namespace RaftTorture.Reporting.Tests;
 
 /// <summary>Plays the lessons in a browser, and checks that the page shows what the simulator's nodes did.</summary>
 [FullTier]
-public class ReplayInBrowserTests
+public class ReplayInBrowserTests : BrowserFixture
 {
     private static readonly string Page = ReplayPage.Render(
         "Lessons",
         [.. LessonCatalog.All.Select(lesson => (lesson.Title, ReplayData.Of(lesson.Play().Select(line => TraceLine.Parse(line)))))]);
-
-    private Browser _browser = null!;
-
-    [OneTimeSetUp]
-    public async Task Start() => _browser = await Browser.StartAsync();
-
-    [OneTimeTearDown]
-    public async Task Stop()
-    {
-        if (_browser is not null)
-            await _browser.DisposeAsync();
-    }
 
     [Test]
     public async Task The_replay_plays_until_it_is_paused()
@@ -49,7 +37,7 @@ public class ReplayInBrowserTests
     [Test]
     public async Task Input_waits_until_the_replay_is_unpacked()
     {
-        var open = await _browser.OpenAsync(Page, firstOfAll: HeldBack.Script);
+        var open = await Chromium.OpenAsync(Page, firstOfAll: HeldBack.Script);
         await open.Page.FocusAsync("#replay");
         await open.Page.Keyboard.PressAsync("End");
         await open.Page.ClickAsync("[data-part=back]");
@@ -123,7 +111,7 @@ public class ReplayInBrowserTests
     /// <summary>Opens the first lesson at its start, where three nodes are followers.</summary>
     private async Task<OpenPage> OpenAsync(int width = 1280, ColorScheme colours = ColorScheme.Light)
     {
-        var open = await _browser.OpenAsync(Page, width, colours);
+        var open = await Chromium.OpenAsync(Page, width, colours);
         await Expect(open.Page.Locator(".node.follower")).ToHaveCountAsync(3);
         return open;
     }

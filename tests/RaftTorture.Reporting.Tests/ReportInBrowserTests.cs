@@ -13,24 +13,12 @@ using RaftTorture.TestKit;
 namespace RaftTorture.Reporting.Tests;
 
 [FullTier]
-public class ReportInBrowserTests
+public class ReportInBrowserTests : BrowserFixture
 {
-    private Browser _browser = null!;
-
-    [OneTimeSetUp]
-    public async Task Start() => _browser = await Browser.StartAsync();
-
-    [OneTimeTearDown]
-    public async Task Stop()
-    {
-        if (_browser is not null)
-            await _browser.DisposeAsync();
-    }
-
     [Test]
     public async Task The_page_opens_without_errors_or_network_requests()
     {
-        var open = await _browser.OpenAsync(HtmlReport.Render(SyntheticRun.Of()));
+        var open = await Chromium.OpenAsync(HtmlReport.Render(SyntheticRun.Of()));
 
         Assert.That(open.Complaints, Is.Empty);
         Assert.That(open.Requests, Has.Count.EqualTo(1), "the page itself and nothing else");
@@ -39,7 +27,7 @@ public class ReportInBrowserTests
     [Test]
     public async Task A_click_on_a_message_opens_its_content_within_a_narrow_window()
     {
-        var open = await _browser.OpenAsync(HtmlReport.Render(StoryTests.Trial(Samples.GoRpc().Decode())), width: 400);
+        var open = await Chromium.OpenAsync(HtmlReport.Render(StoryTests.Trial(Samples.GoRpc().Decode())), width: 400);
         var content = open.Page.GetByText("CandidateId");
         await Assertions.Expect(content).ToBeHiddenAsync();
 
@@ -54,7 +42,7 @@ public class ReportInBrowserTests
     {
         var run = SyntheticRun.Of();
         run = run with { Verdict = SyntheticRun.Invalid(run) };
-        var open = await _browser.OpenAsync(HtmlReport.Render(run));
+        var open = await Chromium.OpenAsync(HtmlReport.Render(run));
 
         await open.Page.Locator(".evidence [data-event]").Nth(2).ClickAsync();
 
@@ -67,7 +55,7 @@ public class ReportInBrowserTests
     {
         var run = SyntheticRun.WithStaleRead(SyntheticRun.Of(operations: 50));
         var core = run.Verdict.Violations().Single().Core;
-        var open = await _browser.OpenAsync(HtmlReport.Render(run));
+        var open = await Chromium.OpenAsync(HtmlReport.Render(run));
 
         await open.Page.GetByText("Show it in the timeline").ClickAsync();
 
@@ -81,7 +69,7 @@ public class ReportInBrowserTests
     [Test]
     public async Task The_page_of_a_campaign_fits_a_phone_and_makes_no_network_requests()
     {
-        var open = await _browser.OpenAsync(CampaignPageTests.FourthNight(), width: 390);
+        var open = await Chromium.OpenAsync(CampaignPageTests.FourthNight(), width: 390);
 
         Assert.That(await open.Page.EvaluateAsync<int>("document.documentElement.scrollWidth"), Is.EqualTo(390));
         Assert.That(open.Complaints, Is.Empty);
@@ -94,7 +82,7 @@ public class ReportInBrowserTests
         var run = SyntheticRun.WithStaleRead(SyntheticRun.Of(operations: 50));
         var beganNs = run.Verdict.Violations().Single().Core[0].Invocation.TimeNs;
         var trace = LessonCatalog.All[0].Play().Select(line => TraceLine.Parse(line));
-        var open = await _browser.OpenAsync(HtmlReport.Render(run, ReplayData.Of(trace, startNs: 300_000_000 - beganNs)));
+        var open = await Chromium.OpenAsync(HtmlReport.Render(run, ReplayData.Of(trace, startNs: 300_000_000 - beganNs)));
 
         await open.Page.Locator(".core [data-moment]").First.ClickAsync();
 
@@ -108,7 +96,7 @@ public class ReportInBrowserTests
         var run = SyntheticRun.WithStaleRead(SyntheticRun.Of(operations: 50));
         var startNs = 300_000_000 - run.Verdict.Violations().Single().FirstImpossible.TimeNs;
         var trace = LessonCatalog.All[0].Play().Select(line => TraceLine.Parse(line)).Concat(ViolationLines.Of(run.Verdict, startNs));
-        var page = (await _browser.OpenAsync(HtmlReport.Render(run, ReplayData.Of(trace, startNs: startNs)))).Page;
+        var page = (await Chromium.OpenAsync(HtmlReport.Render(run, ReplayData.Of(trace, startNs: startNs)))).Page;
 
         for (var visit = 0; visit < 2; visit++)
         {
@@ -127,7 +115,7 @@ public class ReportInBrowserTests
         var kill = run.Receipts.First(receipt => receipt.Kind == FaultKind.Kill);
         var during = run.History.First(happened => happened is { Type: EventType.Invoke, Process.IsNemesis: false }
             && happened.TimeNs > kill.EndNs);
-        var page = (await _browser.OpenAsync(HtmlReport.Render(run))).Page;
+        var page = (await Chromium.OpenAsync(HtmlReport.Render(run))).Page;
         await page.EvaluateAsync($"openTimeline().then(timeline => timeline.select(timeline.operations.find({during.Index})))");
         await page.Locator("nav a[href='#timeline']").PressAsync("Enter");
 
@@ -146,7 +134,7 @@ public class ReportInBrowserTests
     {
         FuzzRow[] rows = [new("install-snapshot/far-behind", FuzzState.Passed, "24 steps, 34 of 101 fault classes covered")];
         var run = SyntheticRun.Of(operations: 50) with { Verdict = FuzzRow.Compose([], rows, "1 test") };
-        var page = (await _browser.OpenAsync(HtmlReport.Render(run), width: 400)).Page;
+        var page = (await Chromium.OpenAsync(HtmlReport.Render(run), width: 400)).Page;
 
         Assert.That((await page.GetByText("24 steps").BoundingBoxAsync())!.Width, Is.InRange(300, 400));
     }
@@ -154,7 +142,7 @@ public class ReportInBrowserTests
     [Test]
     public async Task The_timeline_can_be_walked_with_the_keyboard()
     {
-        var open = await _browser.OpenAsync(HtmlReport.Render(SyntheticRun.Of()));
+        var open = await Chromium.OpenAsync(HtmlReport.Render(SyntheticRun.Of()));
         await open.Page.FocusAsync("#timeline-canvas");
 
         await open.Page.Keyboard.PressAsync("ArrowRight");
@@ -169,7 +157,7 @@ public class ReportInBrowserTests
     public async Task Input_waits_until_the_timeline_is_unpacked()
     {
         var run = SyntheticRun.Of();
-        var open = await _browser.OpenAsync(HtmlReport.Render(run), firstOfAll: HeldBack.Script);
+        var open = await Chromium.OpenAsync(HtmlReport.Render(run), firstOfAll: HeldBack.Script);
         await open.Page.FocusAsync("#timeline-canvas");
         await open.Page.Keyboard.PressAsync("ArrowRight");
         await open.Page.Keyboard.PressAsync("ArrowRight");
@@ -188,7 +176,7 @@ public class ReportInBrowserTests
     public async Task A_million_operations_open_and_scroll_and_can_be_searched()
     {
         var run = SyntheticRun.Of(operations: 1_000_000, seconds: 3_600);
-        var open = await _browser.OpenAsync(HtmlReport.Render(run));
+        var open = await Chromium.OpenAsync(HtmlReport.Render(run));
         var openMs = await open.Page.EvaluateAsync<double>("performance.getEntriesByType('navigation')[0].loadEventEnd");
 
         await open.Page.Locator("#timeline-canvas").ScrollIntoViewIfNeededAsync();
@@ -209,7 +197,7 @@ public class ReportInBrowserTests
     {
         var run = SyntheticRun.Of();
         var verdict = Verdict.Compose("all", [SyntheticRun.Invalid(run), SyntheticRun.WithStaleRead(run).Verdict]);
-        var open = await _browser.OpenAsync(HtmlReport.Render(run with { Verdict = verdict }), width);
+        var open = await Chromium.OpenAsync(HtmlReport.Render(run with { Verdict = verdict }), width);
 
         Assert.That(await open.Page.EvaluateAsync<int>("document.documentElement.scrollWidth"), Is.LessThanOrEqualTo(width));
     }
@@ -218,8 +206,8 @@ public class ReportInBrowserTests
     public async Task The_page_follows_the_dark_colour_scheme()
     {
         var page = HtmlReport.Render(SyntheticRun.Of(operations: 50));
-        var dark = await _browser.OpenAsync(page, colours: ColorScheme.Dark);
-        var light = await _browser.OpenAsync(page, colours: ColorScheme.Light);
+        var dark = await Chromium.OpenAsync(page, colours: ColorScheme.Dark);
+        var light = await Chromium.OpenAsync(page, colours: ColorScheme.Light);
 
         Assert.That(await BackgroundAsync(dark.Page), Is.Not.EqualTo(await BackgroundAsync(light.Page)));
     }
@@ -230,7 +218,7 @@ public class ReportInBrowserTests
         var run = SyntheticRun.Of(operations: 50);
         var hostile = run.History.Select(happened => happened with { Key = "</script><img src=x onerror=alert(1)><script>alert(2)</script>" });
         run = run with { History = [.. hostile] };
-        var open = await _browser.OpenAsync(HtmlReport.Render(run with { Verdict = SyntheticRun.Invalid(run) }));
+        var open = await Chromium.OpenAsync(HtmlReport.Render(run with { Verdict = SyntheticRun.Invalid(run) }));
 
         await open.Page.Locator("[data-event]").First.ClickAsync();
 

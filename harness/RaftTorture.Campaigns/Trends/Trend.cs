@@ -152,9 +152,12 @@ public sealed record Trend
     {
         var test = life.Reproducer!;
         var left = test.PassesToClear - new ReplayCount(Results.Where(result => result.Test == test.Test), plan.Build, test.Id).Passes;
-        var most = life.Stage == FindingTrend.Gone ? 1
-            : plan.Methods is null && life.Stage != FindingTrend.NotTried ? FewReplays
-            : int.MaxValue;
+        var most = life.Stage switch
+        {
+            FindingTrend.Gone => 1,
+            not FindingTrend.NotTried when plan.Methods is null => FewReplays,
+            _ => int.MaxValue,
+        };
         return Math.Clamp(left, 1, most);
     }
 

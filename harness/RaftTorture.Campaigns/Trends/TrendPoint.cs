@@ -1,12 +1,9 @@
-using System.Text.Json.Serialization;
 using RaftTorture.Checking.Checkers;
 
 namespace RaftTorture.Campaigns;
 
 /// <summary>The figures of one campaign of a trend.</summary>
 /// <param name="At">The end of the campaign.</param>
-/// <param name="Name">The name of the campaign.</param>
-/// <param name="Systems">The systems that were run.</param>
 public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<SystemTrendPoint> Systems)
 {
     /// <summary>How many findings it had, besides controls.</summary>
@@ -91,7 +88,6 @@ public sealed record SystemTrendPoint(string Name, int Runs, double OperationsPe
     public double Seconds { get; init; }
 
     /// <summary>How many of the runs were valid; null in lines of earlier versions.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Valid { get; init; }
 
     internal static SystemTrendPoint Of(SystemCount system) =>

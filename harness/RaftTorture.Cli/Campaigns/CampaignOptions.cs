@@ -10,7 +10,6 @@ using RaftTorture.Mutants;
 using RaftTorture.Raft;
 using RaftTorture.Replica;
 using RaftTorture.Reporting.Campaigns;
-using RaftTorture.Reporting.Markup;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Simulation.Runs;
 
@@ -41,24 +40,18 @@ internal sealed class CampaignOptions
 
     public Option<string?> Trend { get; } = CommonOptions.Trend("trend.jsonl beside the campaigns of this name in the store");
 
-    public Option<string?> Out { get; } = new("--out")
-    {
-        HelpName = "DIR",
-        Description = "The campaign's directory. Default: the latest campaign in the store if it is unfinished, otherwise a new one.",
-    };
+    public Flag<string?> Out { get; } = new(
+        "--out", "DIR", "The campaign's directory. Default: the latest campaign in the store if it is unfinished, otherwise a new one.");
 
-    public Option<string?> Part { get; } = new("--shard")
-    {
-        HelpName = "K/N",
-        Description = "Run only one shard: 2/4 is the second of four. `raft-torture merge` combines the results. "
-            + $"Default: ${ShardVariable}, or everything.",
-    };
+    public Flag<string?> Part { get; } = new(
+        "--shard", "K/N",
+        "Run only one shard: 2/4 is the second of four. `raft-torture merge` combines the results. "
+        + $"Default: ${ShardVariable}, or everything.");
 
-    public Option<bool> DefersVerdict { get; } = new("--defer-verdict")
-    {
-        Description = "Exit with 0 when the campaign is complete, whatever it found, and leave the verdict to `merge`. "
-            + "Use this with schedulers that retry failed tasks.",
-    };
+    public Flag DefersVerdict { get; } = new(
+        "--defer-verdict",
+        "Exit with 0 when the campaign is complete, whatever it found, and leave the verdict to `merge`. "
+        + "Use this with schedulers that retry failed tasks.");
 
     /// <summary>Identifies this build. The same sources, built in the same directory, give the same name.</summary>
     public static string BuildName =>
@@ -82,7 +75,6 @@ internal sealed class CampaignOptions
         Func<CampaignPlan, CancellationToken, Task<(CampaignPlan Plan, string? Fingerprint)>> identifyAsync,
         IReadOnlyList<Reproducer>? saved = null, bool usesTrend = true)
     {
-        var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
         var part = plan.IsRetest ? null : parsed.GetValue(Part) ?? Environment.GetEnvironmentVariable(ShardVariable);
         var shard = string.IsNullOrEmpty(part) ? Shard.Whole : Shard.Parse(part);
         var isPartOfValidation = plan.Methods is not null && shard != Shard.Whole;
@@ -96,20 +88,20 @@ internal sealed class CampaignOptions
             : null;
         var history = trend is null ? new() : TrendFile.Open(trend);
         using var interrupt = new Interrupt(
-            $"Stopping.{(plan.IsRetest ? "" : " Run the same command again to resume.")} Press Ctrl-C again to quit at once.");
+            $"Stopping.{(plan.IsRetest ? "" : " Run the same command again to resume.")}");
         (plan, var fingerprint) = await identifyAsync(plan, interrupt.Token);
 
         // The build is only partly known then, so a campaign that has begun would not be recognized, and could never resume.
         if (interrupt.Token.IsCancellationRequested && (parsed.GetValue(Out) is not { } named || CampaignDirectory.Exists(named)))
         {
-            output.WriteLine("? unknown: interrupted before the first test");
+            parsed.Output.WriteLine("? unknown: interrupted before the first test");
             return ExitCode.Unknown;
         }
 
         plan = isWhole || isPartOfValidation ? history.Continue(plan) : plan;
 
         // Only `merge` writes the trend of shards, because each has tested only a part.
-        trend = isPartOfValidation || IsOlderThanTrend(plan, history, Warn) ? null : trend;
+        trend = isPartOfValidation || IsOlderThanTrend(plan, history, parsed.Warn) ? null : trend;
         var identity = new CampaignIdentity(plan.WithSaved(saved ?? []), BuildName, shard)
         {
             Fingerprint = fingerprint,
@@ -117,34 +109,22 @@ internal sealed class CampaignOptions
         };
         var directory = parsed.GetValue(Out) is { } path
             ? CampaignDirectory.At(isBisection ? Path.Combine(path, plan.Name) : path, identity)
-            : CampaignDirectory.InStore(parsed.GetRequiredValue(Store), FolderOf(plan), identity, DateTimeOffset.UtcNow, Warn);
+            : CampaignDirectory.InStore(parsed.GetRequiredValue(Store), FolderOf(plan), identity, DateTimeOffset.UtcNow, parsed.Warn);
         if (directory.HasLostResults())
             throw new PlanException($"{directory.Path} has lost results, because its journal is missing or cut: choose another directory");
         using var claim = directory.Claim();
-        plan = directory.Identity.Plan;
-        var before = directory.Journal(Warn).Results.Count(result => !result.HasOnlyBegun);
-        var resumed = before > 0 && !directory.IsFinished ? $", resumed after {before} runs" : "";
-        var seeds = (shard == Shard.Whole ? "" : $", shard {shard}") + (plan.FirstSeed == 1 ? "" : $", from seed {plan.FirstSeed}")
-            + (plan.Known?.Count ?? 0) switch { 0 => "", 1 => ", with 1 known finding", var many => $", with {many} known findings" };
-        if (directory.IsFinished)
-            SayFinished(directory, output, Warn);
-        var baseline = plan.Baseline is null ? "" : $", with the baseline {plan.Baseline.Version}";
-        error.WriteLine(plan.Methods is null || directory.IsFinished
-            ? $"campaign {plan.Name}{seeds}{resumed}, files in {directory.Path}"
-            : plan.IsRetest ? VisibleText.Of($"Retesting {English.Count(plan.Known!.Count, "known finding")} of {plan.Systems[0]}")
-            : VisibleText.Of($"validating {plan.Systems[0]} for {plan.BudgetMinutes} min{seeds}{baseline}{(before > 0 ? ", resumed" : "")}"));
-        if (!directory.IsFinished && plan.Methods is not null && Obligations.WhyPowerCutsAreMissing(plan) is { } why)
-            Warn($"the verdict cannot be valid: {why}");
+        Announce(directory, parsed);
         var commands = new CommandContext(RunConclusion.Shown(directory.Path), CampaignResultWriter.RetestFlags(parsed, Store, Trend));
         var running = directory.IsFinished ? Task.FromResult(true) : runCasesAsync(directory, interrupt.Token);
         await Task.WhenAny(running, Task.Delay(Timeout.Infinite, interrupt.Token));
         if (await Task.WhenAny(running, Task.Delay(MaxStopDelay)) != running)
-            CampaignOutput.Save(directory.Summarize(isComplete: false), directory.Path, trend, Warn, commands);
+            CampaignOutput.Save(directory.Summarize(isComplete: false), directory.Path, trend, parsed.Warn, commands);
         var isComplete = await running;
-        var exitCode = CampaignResultWriter.Write(directory.Summarize(isComplete), directory.Path, trend, output, error, commands);
-        return !parsed.GetValue(DefersVerdict) || !isComplete ? exitCode : directory.IsFinished ? ExitCode.Valid : ExitCode.InternalError;
-
-        void Warn(string line) => Failure.Say(line, error);
+        var outcome = directory.Summarize(isComplete);
+        var exitCode = CampaignResultWriter.Write(outcome, directory.Path, trend, parsed.Output, parsed.Warn, commands);
+        if (!parsed.GetValue(DefersVerdict) || !isComplete)
+            return exitCode;
+        return directory.IsFinished ? ExitCode.Valid : ExitCode.InternalError;
     }
 
     /// <summary>A finding that an older commit lacks is not fixed, so a step of a bisection must not change the trend.</summary>
@@ -157,13 +137,38 @@ internal sealed class CampaignOptions
         return true;
     }
 
-    /// <summary>Says that the verdict which follows is an old one, wherever that verdict is printed.</summary>
-    private static void SayFinished(CampaignDirectory directory, TextWriter output, Action<string> warn)
+    /// <summary>Says what is about to be tested, or else that the verdict which follows is an old one.</summary>
+    private static void Announce(CampaignDirectory directory, ParseResult parsed)
     {
-        var line = $"Nothing was tested now. This is the result of the finished run of {directory.Began.UtcDateTime:yyyy-MM-dd HH:mm} UTC. "
-            + "To test again, choose another directory with --out.";
-        output.WriteLine(line);
-        CampaignOutput.Try(() => CiJobOutput.Summarize($"{line}\n"), warn);
+        var (plan, shard) = (directory.Identity.Plan, directory.Identity.Shard);
+        var before = directory.Journal(parsed.Warn).Results.Count(result => !result.HasOnlyBegun);
+        var known = English.Count(plan.Known?.Count ?? 0, "known finding");
+        var seeds = Unless(shard == Shard.Whole, $"shard {shard}")
+            + Unless(plan.FirstSeed == 1, $"from seed {plan.FirstSeed}")
+            + Unless(plan.Known is null or [], $"with {known}");
+        if (directory.IsFinished)
+        {
+            var line = $"Nothing was tested now. This is the result of the finished run of {directory.Began.UtcDateTime:yyyy-MM-dd HH:mm} "
+                + "UTC. To test again, choose another directory with --out.";
+            parsed.Output.WriteLine(line);
+            CiJobOutput.Summarize(() => $"{line}\n", parsed.Warn);
+        }
+
+        if (plan.Methods is null || directory.IsFinished)
+        {
+            var resumed = Unless(before == 0 || directory.IsFinished, $"resumed after {before} runs");
+            parsed.Error.WriteLine($"campaign {plan.Name}{seeds}{resumed}, files in {directory.Path}");
+            return;
+        }
+
+        var baseline = Unless(plan.Baseline is null, $"with the baseline {plan.Baseline?.Version}");
+        parsed.Error.WriteLines(plan.IsRetest
+            ? $"Retesting {known} of {plan.Systems[0]}"
+            : $"validating {plan.Systems[0]} for {plan.BudgetMinutes} min{seeds}{baseline}{Unless(before == 0, "resumed")}");
+        if (Obligations.WhyPowerCutsAreMissing(plan) is { } why)
+            parsed.Warn($"the verdict cannot be valid: {why}");
+
+        static string Unless(bool isUsual, string clause) => isUsual ? "" : $", {clause}";
     }
 
     /// <summary>

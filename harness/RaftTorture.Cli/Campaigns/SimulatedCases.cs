@@ -6,7 +6,6 @@ using RaftTorture.Cli.Simulations.Plans;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Mutants;
-using RaftTorture.Replica;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Simulation.Runs;
 using RaftTorture.Simulation.Shrinking;

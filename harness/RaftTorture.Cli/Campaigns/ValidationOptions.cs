@@ -44,12 +44,10 @@ internal sealed class ValidationOptions
 
     public CampaignOptions Campaign { get; } = new();
 
-    public Option<string?> Baseline { get; } = new("--baseline")
-    {
-        HelpName = "VERSION",
-        Description = "Fail only on regressions: replay each failing test on this older build, and accept the bugs that it has too. "
-            + "VERSION is what may follow @ in SYSTEM: a version, an image tag or a path.",
-    };
+    public Flag<string?> Baseline { get; } = new(
+        "--baseline", "VERSION",
+        "Fail only on regressions: replay each failing test on this older build, and accept the bugs that it has too. "
+        + "VERSION is what may follow @ in SYSTEM: a version, an image tag or a path.");
 
     public void AddFlagsOfRun(DocumentedCommand command)
     {
@@ -90,7 +88,7 @@ internal sealed class ValidationOptions
             throw new PlanException(problems);
         var machineWarnings = subject.WhyNoLockstep is null ? LockstepWorld.MachineWarnings : [];
         foreach (var warning in machineWarnings.Concat(run.Notes).Concat(run.System?.Warnings ?? []))
-            Failure.Say(warning, parsed.InvocationConfiguration.Error);
+            parsed.Warn(warning);
 
         // A night must not find out only at its first failure that the baseline is missing.
         if (validation.Baseline is { World.HasContainers: false } older && older.System?.Installation(older.Plan) is { } installation)
@@ -108,16 +106,14 @@ internal sealed class ValidationOptions
         var surveying = Stopwatch.StartNew();
         return await Campaign.RunAsync(parsed, plan, isBisection: false, RunUntilLostAsync, IdentifyAsync, saved, usesTrend);
 
-        async Task<(CampaignPlan, string?)> IdentifyAsync(CampaignPlan begun, CancellationToken interrupt) => (
-            await new BuildSurvey(StartAsync)
-                .IdentifyAsync(subject, begun, line => Failure.Say(line, parsed.InvocationConfiguration.Error), interrupt),
-            subject.Fingerprint());
+        async Task<(CampaignPlan, string?)> IdentifyAsync(CampaignPlan begun, CancellationToken interrupt) =>
+            (await new BuildSurvey(StartAsync).IdentifyAsync(subject, begun, parsed.Warn, interrupt), subject.Fingerprint());
 
         async Task<bool> RunUntilLostAsync(CampaignDirectory directory, CancellationToken interrupt)
         {
             var lost = images?.Watchdog.Lost ?? CancellationToken.None;
             using var end = CancellationTokenSource.CreateLinkedTokenSource(interrupt, lost);
-            await using var _ = lost.Register(() => Failure.Say(images!.Watchdog.WhyLost!, parsed.InvocationConfiguration.Error));
+            await using var _ = lost.Register(() => parsed.Warn(images!.Watchdog.WhyLost!));
             return await RunCasesAsync(parsed, subject, directory, surveying.Elapsed, end.Token);
         }
     }
@@ -163,8 +159,8 @@ internal sealed class ValidationOptions
         ParseResult parsed, ValidationSubject subject, CampaignDirectory directory, TimeSpan spent, CancellationToken interrupt)
     {
         var (plan, maxJobs) = (directory.Identity.Plan, parsed.GetValue(Campaign.Jobs));
-        var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
-        using var line = new ProgressLine(Terminal.Open(Terminal.IsTerminal(output) ? output : error), TimeSpan.FromMinutes(1));
+        var writer = Terminal.IsTerminal(parsed.Output) ? parsed.Output : parsed.Error;
+        using var line = new ProgressLine(Terminal.Open(writer), TimeSpan.FromMinutes(1));
         var cases = new ValidationCases(subject, directory, StartAsync, maxJobs)
         {
             Forecasted = plan.IsRetest ? null : forecast => line.Print(forecast.Lines(plan).Select(text => VisibleText.Of(text))),

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Reporting.Markup;
@@ -12,7 +13,6 @@ using Spectre.Console;
 namespace RaftTorture.Cli.Checks;
 
 /// <summary>Checks runs and histories one after another. A bad file does not stop the others from being checked.</summary>
-/// <param name="options">The options for all files.</param>
 /// <param name="mustBeExpected">Whether a file without an expected verdict is an error.</param>
 /// <param name="error">Receives a line for each bad file, and notices about omitted lines and assumptions.</param>
 internal sealed class CheckBatch(CheckOptions options, bool mustBeExpected, TextWriter error)
@@ -48,8 +48,8 @@ internal sealed class CheckBatch(CheckOptions options, bool mustBeExpected, Text
         }
 
         var output = console.Profile.Out.Writer;
-        var keys = file.Model!.SpansKeys ? "" : $", {CheckTable.Counted(file.Keys, "key")}";
-        var operations = CheckTable.Counted(file.Operations, "operation");
+        var keys = file.Model!.SpansKeys ? "" : $", {English.Count(file.Keys, "key")}";
+        var operations = English.Count(file.Operations, "operation");
         output.WriteLine($"{file.FormatWords}, {operations}{keys}; {VisibleText.Sentence(file.Model.Words)}");
         output.WriteLine(file.Meaning!.Words);
         ConsoleSummary.WriteVerdict(console, verdict);
@@ -63,7 +63,14 @@ internal sealed class CheckBatch(CheckOptions options, bool mustBeExpected, Text
                 throw new PlanException(problem);
             if (mustBeExpected && target.Expected is null)
                 throw new PlanException("no index has an expected verdict for it");
-            return target.IsRun ? CheckRun(target) : CheckHistory(target);
+            CheckedFile file;
+            if (target.IsRun)
+                (file, _run) = RunCheck.Run(target, options, Say);
+            else
+                (file, _events) = FileCheck.Run(target, options);
+            foreach (var notice in file.Notices)
+                Say($"{target.Path}: {notice}");
+            return file;
         }
         catch (HistoryFormatException bad)
         {
@@ -87,19 +94,7 @@ internal sealed class CheckBatch(CheckOptions options, bool mustBeExpected, Text
         }
     }
 
-    private CheckedFile CheckRun(CheckTarget target)
-    {
-        (var file, _run) = RunCheck.Run(target, options, notice => error.WriteLine(VisibleText.Sentence(notice)));
-        return file;
-    }
-
-    private CheckedFile CheckHistory(CheckTarget target)
-    {
-        (var file, _events) = FileCheck.Run(target, options);
-        foreach (var notice in file.Notices)
-            error.WriteLine(VisibleText.Sentence($"{target.Path}: {notice}"));
-        return file;
-    }
+    private void Say(string notice) => error.WriteLine(VisibleText.Sentence(notice));
 
     private CheckedFile Bad(CheckTarget target, string problem, long? line)
     {

@@ -44,6 +44,10 @@ public sealed record CheckOptions(
     public const double UsualDeadlineSeconds = 60;
     public const long UsualMemoryBytes = 2L << 30;
 
+    public double DeadlineSecondsOrUsual => DeadlineSeconds ?? UsualDeadlineSeconds;
+
+    public long MemoryBytesOrUsual => MemoryBytes ?? UsualMemoryBytes;
+
     /// <summary>The options for a file that an index describes. The command line has precedence over the index.</summary>
     public CheckOptions With(Expectation? index) => index is null ? this : this with
     {

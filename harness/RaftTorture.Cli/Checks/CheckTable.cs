@@ -1,5 +1,5 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Results;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Violations;
@@ -16,21 +16,20 @@ internal static class CheckTable
     /// <param name="files">At least one file.</param>
     public static void Write(TextWriter output, IReadOnlyList<CheckedFile> files)
     {
-        string[][] rows = [Heads, .. files.Select(Cells)];
+        string[][] rows = [Heads, .. files.Select(file => Array.ConvertAll(Cells(file), VisibleText.Sentence))];
         int[] columns = [.. Enumerable.Range(0, Heads.Length).Where(column => rows.Skip(1).Any(row => row[column].Length > 0))];
         var widths = columns.ToDictionary(column => column, column => rows.Max(row => row[column].Length));
         foreach (var row in rows)
             output.WriteLine(string.Join("  ", columns.Select(column => Pad(row[column], widths[column], Heads[column]))).TrimEnd());
-        output.WriteLine();
-        foreach (var line in Options(files).Append(Total(files)))
-            output.WriteLine(line);
+        output.WriteLines(["", .. Options(files), Total(files)]);
     }
 
     /// <summary>The total in one line.</summary>
     public static string Total(IReadOnlyList<CheckedFile> files)
     {
         var judging = files.Sum(file => file.Judging.TotalMilliseconds);
-        return $"{Counted(files.Count, "file")}, {Counted(files.Sum(file => (long)file.Operations), "operation")} in {judging:N0} ms: "
+        var operations = English.Count(files.Sum(file => (long)file.Operations), "operation");
+        return $"{English.Count(files.Count, "file")}, {operations} in {judging:N0} ms: "
             + $"{Count(Validity.Valid)} valid, {Count(Validity.Invalid)} invalid, {Count(Validity.Unknown)} unknown, {Count(null)} bad"
             + (files.Any(file => file.Target.Expected is not null) ? TotalExpected(files) : "");
 
@@ -48,34 +47,27 @@ internal static class CheckTable
         from file in files
         where file.Meaning is not null
         group file by $"{file.Model!.Words}; {file.Meaning!.Words}" into same
-        select $"{Counted(same.Count(), "file")}: {VisibleText.Sentence(same.Key)}";
-
-    /// <summary>Such as <c>1 key</c> and <c>1,000 keys</c>.</summary>
-    public static string Counted(long count, string noun) => $"{count:N0} {noun}{(count == 1 ? "" : "s")}";
+        select $"{English.Count(same.Count(), "file")}: {VisibleText.Sentence(same.Key)}";
 
     private static string Pad(string cell, int width, string head) => Numbers.Contains(head) ? cell.PadLeft(width) : cell.PadRight(width);
 
-    /// <summary>The file's first violation, which is the one that its row explains.</summary>
-    private static Violation? ViolationOf(CheckedFile file) => file.Verdict?.Violations().FirstOrDefault();
-
-    private static string[] Cells(CheckedFile file) =>
-    [
-        .. ((string[])
+    private static string[] Cells(CheckedFile file)
+    {
+        if (file.Verdict is not { } verdict)
+            return [file.Target.Name, "", "", "", "✗ bad file", Expected(file), "", "", "", file.Problem!];
+        var first = verdict.Violations().FirstOrDefault();
+        return
         [
-            file.Target.Name,
-            file.FormatWords,
-            file.Format is null ? "" : $"{file.Operations:N0}",
-            file.Format is null ? "" : $"{file.Keys:N0}",
-            file.Verdict is { } verdict ? $"{VerdictWords.Symbol(verdict.Validity)} {VerdictWords.Word(verdict.Validity)}" : "✗ bad file",
-            Expected(file),
-            file.Verdict is null ? "" : $"{file.Judging.TotalMilliseconds:N1}",
-            ViolationOf(file) is { } violation ? ViolationWords.Name(violation.Class) : "",
-            ViolationOf(file) is { } broken ? $"{broken.CoreCount:N0}" : "",
-            file.Problem ?? (file.Verdict!.Validity == Validity.Valid ? "" : file.Verdict.Summary),
-        ]).Select(VisibleText.Sentence),
-    ];
+            file.Target.Name, file.FormatWords, $"{file.Operations:N0}", $"{file.Keys:N0}", VerdictWords.Label(verdict.Validity),
+            Expected(file), $"{file.Judging.TotalMilliseconds:N1}", first is null ? "" : ViolationWords.Name(first.Class),
+            $"{first?.CoreCount:N0}", verdict.Validity == Validity.Valid ? "" : verdict.Summary,
+        ];
+    }
 
-    private static string Expected(CheckedFile file) => file.Target.Expected is not { } expected ? ""
-        : file.IsRight ? "right"
-        : $"{(file.IsWrong ? "WRONG, expected" : "unknown, expected")} {VerdictWords.Word(expected.Validity)}";
+    private static string Expected(CheckedFile file) => file switch
+    {
+        { Target.Expected: null } => "",
+        { IsRight: true } => "right",
+        _ => $"{(file.IsWrong ? "WRONG" : "unknown")}, expected {VerdictWords.Word(file.Target.Expected.Validity)}",
+    };
 }

@@ -50,11 +50,13 @@ public sealed record CheckedFile(CheckTarget Target)
     public bool IsWrong => Target.Expected is { } expected && Verdict is { Validity: not Validity.Unknown } verdict && verdict.Validity != expected.Validity;
 
     /// <summary>The exit code for this file alone. An expected verdict counts as success, even if it is invalid.</summary>
-    public int ExitCode =>
-        Verdict is null ? ProblemExitCode
-        : IsRight ? Engine.ExitCode.Valid
-        : IsWrong ? Engine.ExitCode.Invalid
-        : Engine.ExitCode.Of(Verdict.Validity);
+    public int ExitCode => this switch
+    {
+        { Verdict: null } => ProblemExitCode,
+        { IsRight: true } => Engine.ExitCode.Valid,
+        { IsWrong: true } => Engine.ExitCode.Invalid,
+        _ => Engine.ExitCode.Of(Verdict.Validity),
+    };
 }
 
 /// <summary>The model that a history was checked against, for the output.</summary>

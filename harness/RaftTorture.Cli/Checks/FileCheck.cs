@@ -23,11 +23,8 @@ internal static class FileCheck
     {
         var options = asked.With(target.Expected);
         var watch = Stopwatch.StartNew();
-        var deadline = TimeSpan.FromSeconds(options.DeadlineSeconds ?? CheckOptions.UsualDeadlineSeconds);
-        var limits = new CheckLimits(options.MemoryBytes ?? CheckOptions.UsualMemoryBytes, () => watch.Elapsed > deadline)
-        {
-            ForEach = AllCores.ForEach,
-        };
+        var deadline = TimeSpan.FromSeconds(options.DeadlineSecondsOrUsual);
+        var limits = new CheckLimits(options.MemoryBytesOrUsual, () => watch.Elapsed > deadline) { ForEach = AllCores.ForEach };
         var file = Read(target, limits, options.MemoryBytes);
         var reading = watch.Elapsed;
 

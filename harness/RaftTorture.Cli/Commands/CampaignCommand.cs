@@ -22,11 +22,10 @@ public sealed class CampaignCommand
 
     private readonly CampaignOptions _options = new();
 
-    private readonly Option<bool> _bisect = new("--bisect")
-    {
-        Description = "Find the first version that fails. The plan lists the versions as its systems, in order: the first must pass, "
-            + "and the last must fail.",
-    };
+    private readonly Flag _bisect = new(
+        "--bisect",
+        "Find the first version that fails. The plan lists the versions as its systems, in order: the first must pass, "
+        + "and the last must fail.");
 
     public static Command Create()
     {
@@ -53,24 +52,29 @@ public sealed class CampaignCommand
             SimulatedCases.Demand(system);
         if (parsed.GetValue(_bisect) && parsed.GetValue(_options.DefersVerdict))
             throw new PlanException("--bisect needs the verdict of each version: leave out --defer-verdict");
-        foreach (var note in notes)
-            parsed.InvocationConfiguration.Error.WriteLine(note);
+        parsed.Error.WriteLines(notes);
         return parsed.GetValue(_bisect)
-            ? new Bisection(plan.Systems, system => PlayAsync(parsed, Bisection.Only(plan, system)), parsed.InvocationConfiguration.Output)
-                .FindAsync()
+            ? new Bisection(plan.Systems, system => PlayAsync(parsed, Bisection.Only(plan, system)), parsed.Output).FindAsync()
             : PlayAsync(parsed, plan);
     }
 
-    private Task<int> PlayAsync(ParseResult parsed, CampaignPlan plan) =>
-        _options.RunAsync(parsed, plan, parsed.GetValue(_bisect), (directory, interrupt) => new CampaignRun(
-            directory.Identity.Plan, directory.Identity.Shard, directory, world => RunnerOf(world, directory, parsed),
-            parsed.InvocationConfiguration.Error.WriteLine).PlayAsync(interrupt), CampaignFingerprint.IdentifyAsync);
+    private Task<int> PlayAsync(ParseResult parsed, CampaignPlan plan)
+    {
+        return _options.RunAsync(parsed, plan, parsed.GetValue(_bisect), RunAsync, CampaignFingerprint.IdentifyAsync);
+
+        Task<bool> RunAsync(CampaignDirectory directory, CancellationToken interrupt)
+        {
+            var (begun, _, shard) = directory.Identity;
+            var run = new CampaignRun(begun, shard, directory, world => RunnerOf(world, directory, parsed), parsed.Error.WriteLine);
+            return run.PlayAsync(interrupt);
+        }
+    }
 
     private ICaseRunner RunnerOf(string world, CampaignDirectory directory, ParseResult parsed)
     {
         if (world == CampaignPlan.SimulatedWorld)
             return new SimulatedCases(parsed.GetValue(_options.Jobs));
-        var jobs = JobPool.For(world, parsed.GetValue(_options.Jobs), parsed.InvocationConfiguration.Error.WriteLine);
+        var jobs = JobPool.For(world, parsed.GetValue(_options.Jobs), parsed.Error.WriteLine);
         return new RealCases(directory.Identity.Plan, directory, OwnProgram.Command(), CampaignDefaults.FlagsOf, jobs);
     }
 }

@@ -28,11 +28,8 @@ public static class CauseCommand
     public static Command Create()
     {
         var run = new SimulatedRunArgument();
-        var page = new Option<string?>("--out")
-        {
-            HelpName = "FILE",
-            Description = "The HTML page that plays the run from this event. Default: cause-SEED.html, or cause-SEED-MUTANT.html.",
-        };
+        var page = new Flag<string?>(
+            "--out", "FILE", "The HTML page that plays the run from this event. Default: cause-SEED.html, or cause-SEED-MUTANT.html.");
         var command = new DocumentedCommand(
             "cause", "Find the event that made a simulated run fail: a message, an election or a fault. "
                 + "A run given by its seed is shrunk first; a plan file is used as it is.")
@@ -58,12 +55,11 @@ public static class CauseCommand
             return exitCode;
 
         OutputFile.Page.Demand(path);
-        using var interrupt = new Interrupt("Stopping. Press Ctrl-C again to quit at once.");
+        using var interrupt = new Interrupt("Stopping.");
         (failing, var cause, var isOutOfTime) = Search(failing, recorded.Hooks, isShrunk: !recorded.IsSeed, new Throttle(console.Error, TimeSpan.FromSeconds(2)), interrupt.Token);
         console.Output.WriteLine($"{recorded.Title}; {RunSize.Of(failing)}");
         string[] headline = [$"{failing.Finding!.AtMs} ms: {failing.Finding.Sentence}", cause?.Sentence ?? WithoutCause(failing, recorded, isOutOfTime, interrupt.Token)];
-        foreach (var line in headline)
-            console.Output.WriteLine(line);
+        console.Output.WriteLines(headline);
         var trace = new RunTrace();
         SimulatedRun.Of(failing.Plan, recorded.Hooks, trace);
         if (cause is not null)

@@ -24,87 +24,66 @@ public sealed class CheckCommand
         Arity = ArgumentArity.OneOrMore,
     };
 
-    private readonly Option<string?> _model = new("--model", "-m")
-    {
-        HelpName = "NAME",
-        Description = $"The model of the history: {string.Join(", ", ModelCatalog.Names)}. Registers are recognised without it.",
-    };
+    private readonly Flag<string?> _model = new(
+        "--model", "NAME",
+        $"The model of the history: {string.Join(", ", ModelCatalog.Names)}. Registers are recognised without it.", "-m");
 
-    private readonly Option<string?> _workload = new("--workload", "-w")
-    {
-        HelpName = "NAME",
-        Description =
-            $"The workload that produced the history, as an alternative to --model: {string.Join(", ", WorkloadCatalog.AllNames)}.",
-    };
+    private readonly Flag<string?> _workload = new(
+        "--workload", "NAME",
+        $"The workload that produced the history, as an alternative to --model: {string.Join(", ", WorkloadCatalog.AllNames)}.", "-w");
 
-    private readonly Option<string?> _consistency = new("--consistency", "--consistency-models", "-c")
-    {
-        HelpName = "LEVEL",
-        Description =
-            $"The consistency model to check transactions against: {string.Join(", ", ConsistencyLevel.Names)}. Default: the first.",
-    };
+    private readonly Flag<string?> _consistency = new(
+        "--consistency", "LEVEL",
+        $"The consistency model to check transactions against: {string.Join(", ", ConsistencyLevel.Names)}. Default: the first.",
+        "--consistency-models", "-c");
 
-    private readonly Option<bool> _overdrafts = new("--allow-negative-balances", "-n")
-    {
-        Description = "Check only that the total of a bank is constant. The same as the model bank-overdraft.",
-    };
+    private readonly Flag _overdrafts = new(
+        "--allow-negative-balances", "Check only that the total of a bank is constant. The same as the model bank-overdraft.", "-n");
 
-    private readonly Option<long?> _total = new("--total-amount", "-o")
-    {
-        HelpName = "N",
-        Description = "The total balance of a bank whose initial balances are unknown. Default: the total of the first read.",
-    };
+    private readonly Flag<long?> _total = new(
+        "--total-amount", "N",
+        "The total balance of a bank whose initial balances are unknown. Default: the total of the first read.", "-o");
 
-    private readonly Option<double?> _minOk = new("--min-ok")
-    {
-        HelpName = "PERCENT",
-        Description = "The percentage of operations that must have succeeded, or the verdict is unknown. "
-            + $"Default: {StatsChecker.DefaultMinOkPercent}; for a run, the value in its plan.",
-    };
+    private readonly Flag<double?> _minOk = new(
+        "--min-ok", "PERCENT",
+        "The percentage of operations that must have succeeded, or the verdict is unknown. "
+        + $"Default: {StatsChecker.DefaultMinOkPercent}; for a run, the value in its plan.");
 
     /// <summary>The options of elle-cli that cannot change our verdict. They are accepted, so that its command lines work.</summary>
     private readonly Option[] _ignored =
     [
-        new Option<bool>("--verbose", "-v") { Description = "The verdict is always explained." },
-        new Option<string>("--format", "-f") { HelpName = "NAME", Description = "The format is detected from the content." },
-        new Option<string>("--cycle-search-timeout", "-s") { HelpName = "MS", Description = "Use --deadline." },
-        new Option<string>("--max-transfer") { HelpName = "N", Description = "Transfers may have any amount." },
-        new Option<string>("--directory", "-d") { HelpName = "DIR", Description = "Use --report." },
-        new Option<string>("--plot-format", "-p") { HelpName = "NAME", Description = "Use --report." },
-        new Option<string>("--plot-timeout", "-t") { HelpName = "MS", Description = "Use --report." },
-        new Option<string>("--max-plot-bytes", "-b") { HelpName = "N", Description = "Use --report." },
+        new Flag("--verbose", "The verdict is always explained.", "-v"),
+        new Flag<string>("--format", "NAME", "The format is detected from the content.", "-f"),
+        new Flag<string>("--cycle-search-timeout", "MS", "Use --deadline.", "-s"),
+        new Flag<string>("--max-transfer", "N", "Transfers may have any amount."),
+        new Flag<string>("--directory", "DIR", "Use --report.", "-d"),
+        new Flag<string>("--plot-format", "NAME", "Use --report.", "-p"),
+        new Flag<string>("--plot-timeout", "MS", "Use --report.", "-t"),
+        new Flag<string>("--max-plot-bytes", "N", "Use --report.", "-b"),
     ];
 
-    private readonly Option<string?> _initial = new("--initial")
-    {
-        HelpName = "VALUE",
-        Description =
-            "The initial value of every object: null, a number, a string, or a list such as \"[10,0]\". Default: the model's own.",
-    };
+    private readonly Flag<string?> _initial = new(
+        "--initial", "VALUE",
+        "The initial value of every object: null, a number, a string, or a list such as \"[10,0]\". Default: the model's own.");
 
-    private readonly Option<string?> _nullRead = Choice(
-        "--null-read",
-        ["absent", "unknown"],
-        "What a read of null means. absent: there was no value. unknown: the read says nothing. Default: absent.");
+    private readonly Flag<string?> _nullRead = new(
+        "--null-read", "NAME", "What a read of null means. absent: there was no value. unknown: the read says nothing. Default: absent.")
+    { Choices = ["absent", "unknown"] };
 
-    private readonly Option<string?> _casFail = Choice(
-        "--cas-fail",
-        ["miss", "never"],
-        "What a failed compare-and-set without a reason means. miss: it found another value. never: it did not happen. Default: never.");
+    private readonly Flag<string?> _casFail = new(
+        "--cas-fail", "NAME",
+        "What a failed compare-and-set without a reason means. miss: it found another value. never: it did not happen. Default: never.")
+    { Choices = ["miss", "never"] };
 
-    private readonly Option<double?> _deadline = new("--deadline", "--check-time-limit")
-    {
-        HelpName = "S",
-        Description = $"The time limit in seconds for reading and checking each file. Default: {CheckOptions.UsualDeadlineSeconds}; "
-            + "for a run, the value in its plan.",
-    };
+    private readonly Flag<double?> _deadline = new(
+        "--deadline", "S",
+        $"The time limit in seconds for reading and checking each file. Default: {CheckOptions.UsualDeadlineSeconds}; "
+        + "for a run, the value in its plan.", "--check-time-limit");
 
-    private readonly Option<long?> _memory = new("--memory", "--check-memory")
-    {
-        HelpName = "BYTES",
-        Description = "The memory limit for one search. If given, it also applies to reading a file. "
-            + $"Default: {CheckOptions.UsualMemoryBytes}; for a run, the value in its plan.",
-    };
+    private readonly Flag<long?> _memory = new(
+        "--memory", "BYTES",
+        "The memory limit for one search. If given, it also applies to reading a file. "
+        + $"Default: {CheckOptions.UsualMemoryBytes}; for a run, the value in its plan.", "--check-memory");
 
     private readonly Option<string?> _expect = new("--expect")
     {
@@ -114,14 +93,11 @@ public sealed class CheckCommand
         Arity = ArgumentArity.ZeroOrOne,
     };
 
-    private readonly Option<string?> _report = new("--report")
-    {
-        HelpName = "FILE",
-        Description =
-            "Write an HTML report that explains the verdict on a single history. For a run, `check` also rewrites the run's own report.",
-    };
+    private readonly Flag<string?> _report = new(
+        "--report", "FILE",
+        "Write an HTML report that explains the verdict on a single history. For a run, `check` also rewrites the run's own report.");
 
-    private readonly Option<bool> _json = new("--json") { Description = "Print the results as JSON." };
+    private readonly Flag _json = new("--json", "Print the results as JSON.");
 
     public static Command Create()
     {
@@ -149,26 +125,25 @@ public sealed class CheckCommand
     {
         RefuseUnknownFlags(parsed);
         var options = OptionsOf(parsed);
-        foreach (var option in _ignored.Where(option => parsed.GetResult(option) is { Implicit: false }))
-            parsed.InvocationConfiguration.Error.WriteLine($"{option.Name} is an option of elle-cli, and has no effect here");
+        foreach (var option in _ignored.Where(parsed.Has))
+            parsed.Error.WriteLine($"{option.Name} is an option of elle-cli, and has no effect here");
         var search = new TargetSearch(parsed.GetValue(_expect));
         var targets = search.Find(parsed.GetRequiredValue(_paths));
         foreach (var skipped in search.Skipped)
-            parsed.InvocationConfiguration.Error.WriteLine(VisibleText.Sentence($"{skipped.File}: skipped, as {skipped.Reason}"));
+            parsed.Error.WriteLine(VisibleText.Sentence($"{skipped.File}: skipped, as {skipped.Reason}"));
         if (parsed.GetValue(_report) is not null && targets.Count != 1)
             throw new PlanException($"--report is for a single history, and there are {targets.Count}: name one");
         if (parsed.GetValue(_report) is { } report)
             OutputFile.Page.Demand(report);
-        var batch = new CheckBatch(options, mustBeExpected: parsed.GetResult(_expect) is { Implicit: false }, parsed.InvocationConfiguration.Error);
+        var batch = new CheckBatch(options, mustBeExpected: parsed.Has(_expect), parsed.Error);
         var files = batch.Check(targets);
         var exitCode = ExitCode.OfBatch([.. files.Select(file => file.ExitCode)]);
         if (parsed.GetValue(_report) is { } page && batch.Report(files[0], Typed(parsed)) is { } html)
             OutputFile.Page.Write(page, html);
-        var output = parsed.InvocationConfiguration.Output;
         if (parsed.GetValue(_json))
-            output.WriteLine(CheckJson.Of(files, search.Skipped, options, exitCode));
+            parsed.Output.WriteLine(CheckJson.Of(files, search.Skipped, options, exitCode));
         else
-            batch.Show(Terminal.Open(output), files);
+            batch.Show(Terminal.Open(parsed.Output), files);
         return exitCode;
     }
 
@@ -215,11 +190,4 @@ public sealed class CheckCommand
         TotalAmount = parsed.GetValue(_total),
         MinOkPercent = parsed.GetValue(_minOk),
     }.Validate();
-
-    private static Option<string?> Choice(string name, string[] choices, string help)
-    {
-        var option = new Option<string?>(name) { HelpName = "NAME", Description = help };
-        option.AcceptOnlyFromAmong(choices);
-        return option;
-    }
 }

@@ -24,22 +24,18 @@ internal static class CommonOptions
 
     /// <summary>The trend file, which tracks a campaign's results from one execution to the next.</summary>
     /// <param name="usual">The default, as the help shows it.</param>
-    public static Option<string?> Trend(string usual) => new("--trend")
-    {
-        HelpName = "FILE",
-        Description =
-            $"Append the results to this trend file, compare them with earlier ones, and write a chart next to the file. Default: {usual}.",
-    };
+    public static Flag<string?> Trend(string usual) => new(
+        "--trend", "FILE",
+        $"Append the results to this trend file, compare them with earlier ones, and write a chart next to the file. Default: {usual}.");
 
     /// <summary>The number of concurrent runs; null for as many as the machine can handle.</summary>
-    public static Option<int?> Jobs() => new Option<int?>("--jobs", "-j")
-    {
-        HelpName = "N",
-        Description = "The maximum number of parallel runs. Default: as many as the machine can handle, estimated from the first run.",
-    }.Within(1, int.MaxValue, "runs nothing: give 1 or more");
+    public static Option<int?> Jobs() => new Flag<int?>(
+        "--jobs", "N",
+        "The maximum number of parallel runs. Default: as many as the machine can handle, estimated from the first run.", "-j")
+        .Within(1, int.MaxValue, "runs nothing: give 1 or more");
 
-    public static Option<string?> NodeBinary() =>
-        new("--node-binary") { HelpName = "PATH", Description = "Another build of the reference node: an executable or a .NET assembly." };
+    public static Flag<string?> NodeBinary() => new(
+        "--node-binary", "PATH", "Another build of the reference node: an executable or a .NET assembly.");
 
     public static Option<double> Budget(string meaning, double minutes) => WithDefault("--budget", "MIN", meaning, minutes);
 
@@ -74,27 +70,22 @@ internal static class CommonOptions
 internal static class MutantOptions
 {
     /// <param name="usual">Which nodes run by default, as the help shows it.</param>
-    public static Option<string?> One(string usual) =>
-        Create<string?>($"Run a mutant, which is a node with a known bug. `raft-torture mutants list` shows all. Default: {usual}.");
+    public static Option<string?> One(string usual) => new Flag<string?>(
+        MutantArgument.Flag, "ID",
+        $"Run a mutant, which is a node with a known bug. `raft-torture mutants list` shows all. Default: {usual}.")
+    { Choices = Ids };
 
     /// <exception cref="PlanException">There is no such mutant.</exception>
     public static Mutant Find(string id) => MutantCatalog.FindForRealRun(id) ?? MutantCatalog.FindForRealRun(id.ToUpperInvariant())
         ?? throw new PlanException($"unknown mutant '{id}': `raft-torture mutants list` shows all");
 
-    public static Option<string[]> Several()
+    public static Option<string[]> Several() => new Flag<string[]>(MutantArgument.Flag, "ID", "Use only these mutants. Default: all.")
     {
-        var option = Create<string[]>("Use only these mutants. Default: all.");
-        option.AllowMultipleArgumentsPerToken = true;
-        return option;
-    }
+        Choices = Ids, AllowMultipleArgumentsPerToken = true,
+    };
 
     /// <summary>The named mutants, or all if none is named.</summary>
     public static IEnumerable<Mutant> Among(string[]? ids) => ids is null or [] ? MutantCatalog.All : MutantCatalog.All.Where(mutant => ids.Contains(mutant.Id));
 
-    private static Option<T> Create<T>(string description)
-    {
-        var option = new Option<T>(MutantArgument.Flag) { Description = description, HelpName = "ID" };
-        option.AcceptOnlyFromAmong([.. MutantCatalog.All.Select(each => each.Id)]);
-        return option;
-    }
+    private static IEnumerable<string> Ids => MutantCatalog.All.Select(each => each.Id);
 }

@@ -24,15 +24,14 @@ public static class CompareCommand
         command.Working = "comparing";
         command.SetAction(parsed =>
         {
-            var error = parsed.InvocationConfiguration.Error;
             var table = new Table().SimpleBorder().AddColumns("", "A", "B");
-            foreach (var (name, first, second) in Comparison.Of(Load(parsed.GetRequiredValue(a), error), Load(parsed.GetRequiredValue(b), error)))
-                table.AddRow(new Text(VisibleText.Of(name)), new Text(VisibleText.Sentence(first)), new Text(first == second ? "the same" : VisibleText.Sentence(second)));
-            Terminal.Open(parsed.InvocationConfiguration.Output).Write(table);
+            foreach (var (name, first, second) in Comparison.Of(Load(a), Load(b)))
+                table.AddRow(new[] { name, first, first == second ? "the same" : second }.Select(e => new Text(VisibleText.Sentence(e))));
+            Terminal.Open(parsed.Output).Write(table);
             return ExitCode.Valid;
+
+            RunRecord Load(Argument<string> path) => RunDirectory.Load(parsed.GetRequiredValue(path), parsed.Error.WriteLine);
         });
         return command;
     }
-
-    private static RunRecord Load(string path, TextWriter error) => RunDirectory.Load(path, error.WriteLine);
 }

@@ -31,7 +31,7 @@ public static class CompletionCommand
             new Example("raft-torture completion bash", "To load it, add `source <(raft-torture completion bash)` to ~/.bashrc."),
             shell,
         };
-        command.SetAction(parsed => parsed.InvocationConfiguration.Output.WriteLine((parsed.GetValue(shell) == "zsh" ? Zsh : Bash).ReplaceLineEndings("\n")));
+        command.SetAction(parsed => parsed.Output.WriteLine((parsed.GetValue(shell) == "zsh" ? Zsh : Bash).ReplaceLineEndings("\n")));
         return command;
     }
 }

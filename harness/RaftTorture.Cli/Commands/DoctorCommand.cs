@@ -16,13 +16,12 @@ public static class DoctorCommand
 
     public static Command Create()
     {
-        var require = new Option<string?>("--require")
-        {
-            HelpName = "NAMES",
-            Description = "Exit with 1 unless all of these work. Give a comma-separated list of WORLD or WORLD/FAULT. "
-                + "Without this option the exit code is 0.",
-        };
-        var json = new Option<bool>("--json") { Description = "Print the results as JSON." };
+        var require = new Flag<string?>(
+            "--require", "NAMES",
+            "Exit with 1 unless all of these work. Give a comma-separated list of WORLD or WORLD/FAULT. "
+            + "Without this option the exit code is 0.");
+        var json = new Flag("--json", "Print the results as JSON.");
+        var hosts = PlanOptions.CreateForHosts();
         var command = new DocumentedCommand(
             "doctor", "Check which faults work in each world (an environment in which nodes run), "
                 + "and print how to install what is missing. It leaves only container images behind.")
@@ -32,13 +31,13 @@ public static class DoctorCommand
                 "Fails unless the docker world works and the netns world supports clock faults."),
             new Example("raft-torture doctor --nodes-file hosts.txt", "Shows what works on ssh hosts instead of this machine."),
             { "Options", require, json },
+            hosts,
         };
-        var hosts = new HostOptions(command);
         command.Working = "trying each fault in each world";
         command.SetAction(async (parsed, cancellation) =>
         {
             var required = RequiredWorld.Parse(parsed.GetValue(require));
-            var plan = hosts.Read(parsed);
+            var plan = hosts.ReadHosts(parsed);
             if (required.FirstOrDefault(each => each.World == WorldCatalog.Ssh == (plan is null)) is { } untried)
             {
                 throw new PlanException(plan is null
@@ -47,11 +46,10 @@ public static class DoctorCommand
             }
 
             var worlds = await (plan is null ? WorldChecks.RunAsync(cancellation) : WorldChecks.RunOnHostsAsync(plan, cancellation));
-            var output = parsed.InvocationConfiguration.Output;
             if (parsed.GetValue(json))
-                output.WriteLine(DoctorJson.Of(worlds));
+                parsed.Output.WriteLine(DoctorTable.Json(worlds));
             else
-                DoctorTable.Write(Terminal.Open(output), worlds);
+                DoctorTable.Write(Terminal.Open(parsed.Output), worlds);
             return required.All(each => each.IsMet(worlds)) ? Met : NotMet;
         });
         return command;

@@ -21,7 +21,7 @@ public static class ImagesCommand
         command.Working = "making the images";
         command.SetAction(async (parsed, cancellation) =>
         {
-            await ImagePreparation.MakeAsync(parsed.GetValue(nodeBinary) ?? NodeBinary.Locate(), parsed.InvocationConfiguration.Output, cancellation);
+            await ImagePreparation.MakeAsync(parsed.GetValue(nodeBinary) ?? NodeBinary.Locate(), parsed.Output, cancellation);
             return ExitCode.Valid;
         });
         return command;

@@ -14,12 +14,9 @@ public static class ListCommand
     public static Command Create()
     {
         var store = CommonOptions.Store();
-        var verdict = new Option<string?>("--verdict")
-        {
-            HelpName = "NAME",
-            Description = "List only runs with this verdict: valid, invalid, unknown, none. Default: all.",
-        };
-        verdict.AcceptOnlyFromAmong("valid", "invalid", "unknown", "none");
+        var verdict = new Flag<string?>(
+            "--verdict", "NAME", "List only runs with this verdict: valid, invalid, unknown, none. Default: all.")
+        { Choices = StoreFilter.Verdicts };
         var command = new DocumentedCommand("list", "List runs and campaigns, newest first.")
         {
             new Example("raft-torture list --verdict invalid", "Lists the runs that found a violation."),
@@ -32,8 +29,8 @@ public static class ListCommand
             foreach (var run in RunStore.List(folder).Where(filter.Takes))
             {
                 var kind = run.Seed is null ? "campaign" : $"seed {run.Seed}";
-                parsed.InvocationConfiguration.Output.WriteLine(
-                    VisibleText.Of($"{StoreFilter.WordOf(run),-7}  {run.Path}  {kind}  {VisibleText.Of(run.Summary, MaxSummaryLength)}"));
+                var summary = VisibleText.Of(run.Summary, MaxSummaryLength);
+                parsed.Output.WriteLines($"{StoreFilter.WordOf(run),-7}  {run.Path}  {kind}  {summary}");
             }
 
             return ExitCode.Valid;

@@ -13,7 +13,10 @@ public static class MergeCommand
 {
     public static Command Create()
     {
-        var parts = new Argument<string[]>("directories") { HelpName = "DIR", Description = "The directories of the shards, in any order.", Arity = ArgumentArity.OneOrMore };
+        var parts = new Argument<string[]>("directories")
+        {
+            HelpName = "DIR", Description = "The directories of the shards, in any order.", Arity = ArgumentArity.OneOrMore,
+        };
         var target = CommonOptions.WithDefault("--out", "DIR", "The directory for the merged results.", "merged");
         var trend = CommonOptions.Trend("none");
         var command = new DocumentedCommand("merge", "Merge the results of a campaign's shards, as if it had run on one machine.")
@@ -25,9 +28,8 @@ public static class MergeCommand
         command.Working = "merging the results";
         command.SetAction(parsed =>
         {
-            var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
             var directory = parsed.GetRequiredValue(target);
-            var outcome = ShardMerger.Merge(parsed.GetRequiredValue(parts), directory, notice => Failure.Say(notice, error));
+            var outcome = ShardMerger.Merge(parsed.GetRequiredValue(parts), directory, parsed.Warn);
             if (CampaignDirectory.Exists(directory) && !CampaignDirectory.Open(directory).IsFinished)
                 throw new PlanException($"{directory} holds an unfinished campaign, which would look finished: choose another directory");
             CampaignOutput.DemandRoom(directory, outcome.Plan);
@@ -35,7 +37,7 @@ public static class MergeCommand
                 TrendFile.Open(trendFile);
             var commands =
                 new CommandContext(RunConclusion.Shown(Path.GetFullPath(directory)), CampaignResultWriter.RetestFlags(parsed, trend));
-            return CampaignResultWriter.Write(outcome, directory, parsed.GetValue(trend), output, error, commands);
+            return CampaignResultWriter.Write(outcome, directory, parsed.GetValue(trend), parsed.Output, parsed.Warn, commands);
         });
         return command;
     }

@@ -23,22 +23,16 @@ namespace RaftTorture.Cli.Commands;
 /// </summary>
 internal sealed class MutantBlackBoxCommand
 {
-    private static readonly string[] PlanFlags = ["--node-count", "--workload", "--nemesis", "--time-limit", "--rate"];
-
-    private readonly PlanOption[] _planOptions = [.. PlanOptions.Create().Where(each => PlanFlags.Contains(each.Option.Name))];
+    private readonly PlanOption[] _planOptions = PlanOptions.Only("--node-count", "--workload", "--nemesis", "--time-limit", "--rate");
     private readonly Option<string[]> _mutants = MutantOptions.Several();
     private readonly Option<long> _seed = CommonOptions.WithDefault("--seed", "N", "The first seed.", 1L);
     private readonly Option<int> _runs = CommonOptions.AtLeastOne("--test-count",
         "The maximum number of runs for each mutant.", 1, "runs nothing");
     private readonly Option<int> _jobs = CommonOptions.AtLeastOne("--jobs", "The number of parallel runs.", 2, "runs nothing");
-    private readonly Option<bool> _simulate = new("--simulate") { Description = "Run the same plans in the simulator." };
-    private readonly Option<bool> _rules =
-        new("--rules") { Description = "Run `rules` first, with the first seed minus one." };
-    private readonly Option<bool> _fuzz = new("--fuzz") { Description = "Fuzz for the default time before the first run." };
-    private readonly Option<bool> _all = new("--all-runs")
-    {
-        Description = "Keep running mutants that were already found, to measure their detection rate.",
-    };
+    private readonly Flag _simulate = new("--simulate", "Run the same plans in the simulator.");
+    private readonly Flag _rules = new("--rules", "Run `rules` first, with the first seed minus one.");
+    private readonly Flag _fuzz = new("--fuzz", "Fuzz for the default time before the first run.");
+    private readonly Flag _all = new("--all-runs", "Keep running mutants that were already found, to measure their detection rate.");
     private readonly Option<string> _store = CommonOptions.Store();
 
     public static Command Create()
@@ -51,9 +45,8 @@ internal sealed class MutantBlackBoxCommand
             new Example("raft-torture mutants black-box --simulate --test-count 10", "Gives all of them up to ten simulated runs."),
             { "Options", flags._mutants, flags._seed, flags._runs, flags._rules, flags._fuzz, flags._all },
             { "Options", flags._jobs, flags._simulate, flags._store },
+            { "Each run", flags._planOptions.Select(each => each.Option) },
         };
-        foreach (var option in flags._planOptions)
-            command.Add("Each run", option.Option);
         command.SetAction(flags.RunAsync);
         return command;
     }
@@ -68,8 +61,8 @@ internal sealed class MutantBlackBoxCommand
         Mutant?[] mutants =
             [null, .. MutantOptions.Among(named).Where(mutant => named is [_, ..] || MutantCatalog.WhyHidden(mutant) is null)];
         var rows = mutants.Select(mutant => new BlackBoxRow(mutant)).ToArray();
-        var (output, progress) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
-        using var interrupt = new Interrupt("Stopping, and printing the results so far. Press Ctrl-C again to quit at once.");
+        var (output, progress) = (parsed.Output, parsed.Error);
+        using var interrupt = new Interrupt("Stopping, and printing the results so far.");
         var runs = PlansOf(parsed)
             .SelectMany((plan, round) => rows.Select(row => new MutantRun(plan, round, row)))
             .TakeWhile(_ => !interrupt.Token.IsCancellationRequested)
@@ -106,20 +99,21 @@ internal sealed class MutantBlackBoxCommand
     private Plan PlanOf(ParseResult parsed, int round)
     {
         var plan = new Plan { Seed = parsed.GetValue(_seed) + round, World = WorldCatalog.Netns, Nodes = CampaignCase.NodesInTurn(round) };
-        plan = _planOptions.Aggregate(plan, (before, option) => option.Apply(parsed, before));
+        plan = _planOptions.Apply(parsed, plan);
         PlanValidation.Demand(plan);
         return plan;
     }
 
-    private static (TimedVerdict, Overload) Simulate(MutantRun run)
+    private static ((Verdict Verdict, TimeSpan Time), Overload) Simulate(MutantRun run)
     {
         var start = Stopwatch.GetTimestamp();
         var (verdict, _) = BlackBoxRun.Run(run.Plan, new ReadableTestData(run.Plan.Seed), run.Row.Mutant?.Hooks ?? ReplicaHooks.None);
-        return (new(verdict, Stopwatch.GetElapsedTime(start)), Overload.None);
+        return ((verdict, Stopwatch.GetElapsedTime(start)), Overload.None);
     }
 
     /// <summary>Each run is a process of its own, in namespaces of its own. It ends at the first violation.</summary>
-    private static async Task<(TimedVerdict, Overload)> RunRealAsync(MutantRun run, string store, CancellationToken interrupt)
+    private static async Task<((Verdict Verdict, TimeSpan Time), Overload)> RunRealAsync(
+        MutantRun run, string store, CancellationToken interrupt)
     {
         var (name, mutant) = ($"black-box-{run.Row.Name}-{(run.Plan.IsFuzz ? run.Method : run.Plan.Seed)}", run.Row.Mutant);
         var plan = run.Plan with
@@ -134,7 +128,7 @@ internal sealed class MutantBlackBoxCommand
             throw new PlanException(child.Problem!);
         var verdict = child.Problem is { } problem ? new Verdict("run", Validity.Unknown, problem) : child.Record!.Verdict;
         var overload = interrupt.IsCancellationRequested ? Overload.None : child.Record.ToOverload();
-        return (new(verdict, TimeSpan.FromSeconds(child.Seconds)), overload);
+        return ((verdict, TimeSpan.FromSeconds(child.Seconds)), overload);
     }
 
     private static string WriteTarget(string directory, string node)
@@ -152,6 +146,4 @@ internal sealed class MutantBlackBoxCommand
 
         public override string ToString() => $"{Row.Name}, {Method}";
     }
-
-    private sealed record TimedVerdict(Verdict Verdict, TimeSpan Time);
 }

@@ -59,7 +59,7 @@ internal sealed class MutantMeasurements(Mutant[] mutants, ulong seed, int count
         command.Add("Options", seed, count, chosen);
         command.SetAction(parsed =>
         {
-            using var interrupt = new Interrupt("Stopping, and printing the results so far. Press Ctrl-C again to quit at once.");
+            using var interrupt = new Interrupt("Stopping, and printing the results so far.");
             Mutant[] mutants = [.. MutantOptions.Among(parsed.GetValue(chosen))];
             var terminal = parsed.InvocationConfiguration;
             return measure(new(mutants, parsed.GetValue(seed), parsed.GetValue(count), terminal, interrupt.Token), parsed);

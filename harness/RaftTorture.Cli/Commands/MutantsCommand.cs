@@ -18,7 +18,7 @@ public static class MutantsCommand
         var enough = CommonOptions.AtLeastOne("--enough",
             "Stop running a mutant once this many random runs, or this many guided runs, have found it.", 5, "finds nothing");
         var seconds = CommonOptions.AtLeastOne("--time-limit", "Seconds after which no new round of 10 seeds starts.", 600, "leaves no time");
-        var randomOnly = new Option<bool>("--random-only") { Description = "Skip the guided runs." };
+        var randomOnly = new Flag("--random-only", "Skip the guided runs.");
         var chosen = MutantOptions.Several();
         var command = new DocumentedCommand("mutants",
             "Mutation testing: simulate nodes with known bugs, with correct nodes as a control, and show which bugs are found.")
@@ -32,9 +32,9 @@ public static class MutantsCommand
             var limits = new KillLimits(parsed.GetValue(runs), parsed.GetValue(enough), TimeSpan.FromSeconds(parsed.GetValue(seconds)));
             var matrix = new KillMatrixRunner(MutantOptions.Among(parsed.GetValue(chosen)), parsed.GetValue(seed), limits, isGuided: !parsed.GetValue(randomOnly));
             using var interrupt = new Interrupt(
-                "Finishing this round, then printing the results so far. Press Ctrl-C again to quit at once.");
-            var rows = matrix.Play(new Throttle(parsed.InvocationConfiguration.Error, TimeSpan.FromSeconds(2)), interrupt.Token);
-            return Report(rows, limits, interrupt.Token.IsCancellationRequested, parsed.InvocationConfiguration.Output);
+                "Finishing this round, then printing the results so far.");
+            var rows = matrix.Play(new Throttle(parsed.Error, TimeSpan.FromSeconds(2)), interrupt.Token);
+            return Report(rows, limits, interrupt.Token.IsCancellationRequested, parsed.Output);
         });
         command.Subcommands.Add(List());
         command.Subcommands.Add(MutantBlackBoxCommand.Create());
@@ -52,14 +52,13 @@ public static class MutantsCommand
         };
         command.SetAction(parsed =>
         {
-            var output = parsed.InvocationConfiguration.Output;
+            var output = parsed.Output;
             var page = new HelpPage(output, Terminal.WidthOf(output));
             foreach (var group in MutantCatalog.All.GroupBy(mutant => mutant.Breaks).OrderBy(group => group.Key))
                 page.WriteList(Regex.Replace($"{group.Key}", "\\B[A-Z]", " $0"), group.Select(mutant => (mutant.Id, Describe(mutant))));
 
             page.WriteList("Availability, in real runs only", EdgeMutants.All.Select(mutant => (mutant.Id, mutant.Bug)));
-            output.WriteLine();
-            output.WriteLine($"Try one: {OwnProgram.Name} run --mutant Q02 --time-limit 10");
+            output.WriteLines("", $"Try one: {OwnProgram.Name} run --mutant Q02 --time-limit 10");
             return ExitCode.Valid;
         });
         return command;
@@ -87,9 +86,7 @@ public static class MutantsCommand
     {
         output.WriteLine("| mutant | random | rate | guided | clients | invariants | liveness | crash | median | first found by | bug |");
         output.WriteLine("|---|---|---|---|---|---|---|---|---|---|---|");
-        foreach (var row in rows)
-            output.WriteLine(Line(row));
-        output.WriteLine();
+        output.WriteLines([.. rows.Select(Line), ""]);
         KillRow[] different = [.. rows.Where(row => row.Mutant is { Equivalent: null })];
         var correct = rows.Single(row => row.Mutant is null);
         output.WriteLine(

@@ -21,20 +21,15 @@ internal sealed class PlanArgumentParser
 
     private readonly ImmutableArray<PlanOption> _options = PlanOptions.Create();
 
-    private readonly Option<long> _seed = new("--seed")
-    {
-        HelpName = "N",
-        Description = "The seed for the schedule of operations and faults. Default: a random seed, which is printed.",
-    };
+    private readonly Flag<long> _seed = new(
+        "--seed", "N", "The seed for the schedule of operations and faults. Default: a random seed, which is printed.");
 
-    private readonly Option<string> _name = new("--name") { HelpName = "NAME", Description = "The folder of the run in the store. Default: SYSTEM-WORKLOAD." };
+    private readonly Flag<string> _name = new("--name", "NAME", "The folder of the run in the store. Default: SYSTEM-WORKLOAD.");
 
-    private readonly Option<string?> _file = new("--plan")
-    {
-        HelpName = "FILE",
-        Description = "Start from a plan file, such as the plan.yaml of an earlier run, or from a built-in plan: "
-            + $"{string.Join(", ", ShippedFiles.NamesIn(ShippedFiles.Plans))}. Other options override it.",
-    };
+    private readonly Flag<string?> _file = new(
+        "--plan", "FILE",
+        "Start from a plan file, such as the plan.yaml of an earlier run, or from a built-in plan: "
+        + $"{string.Join(", ", ShippedFiles.NamesIn(ShippedFiles.Plans))}. Other options override it.");
 
     private readonly Argument<string[]> _arguments = new("arguments")
     {
@@ -46,8 +41,7 @@ internal sealed class PlanArgumentParser
     public void AddTo(DocumentedCommand command)
     {
         command.Add("Run", _seed, _file, _name);
-        foreach (var option in _options)
-            command.Add(option.Heading, option.Option);
+        command.Add(_options);
 
         // The command line of challenge 6c of Gossip Glomers is published with an en dash.
         _options.Single(each => each.Option.Name == "--nemesis").Option.Aliases.Add("\u2013-nemesis");
@@ -70,9 +64,9 @@ internal sealed class PlanArgumentParser
     public Plan ReadWritten(ParseResult parsed, Func<long> drawSeed)
     {
         var path = parsed.GetValue(_file) is { } named ? ShippedFiles.Resolve(ShippedFiles.Plans, named) : null;
-        var file = path is null ? null : YamlFile.RootOf(PlanOptions.TextOf("--plan", path), path, mayBeEmpty: true);
+        var file = path is null ? null : YamlFile.RootOf(TextOf(path), path, mayBeEmpty: true);
         var start = file is null ? new Plan { Seed = 0 } : PlanYaml.Parse(file, path!);
-        var plan = _options.Aggregate(start, (plan, option) => option.Apply(parsed, plan));
+        var plan = _options.Apply(parsed, start);
         if (parsed.GetResult("--bin") is not null && parsed.GetResult("--world")?.Tokens is [.., { Value: WorldCatalog.Lockstep }])
             throw new PlanException("programs of --bin cannot run in lockstep: leave out --world, or describe the nodes with --system");
         if (file is null && parsed.CommandResult.IdentifierToken.Value == MaelstromCommand && plan.Traits().SpeaksMaelstrom)
@@ -81,14 +75,14 @@ internal sealed class PlanArgumentParser
             plan = plan with { Name = parsed.GetRequiredValue(_name) };
         var afterDashes = AfterDashes(parsed, plan.Traits());
         var keepsArguments = afterDashes.Length == 0 || parsed.GetResult("--node-arg") is not null || file is null;
-        return plan with
-        {
-            Seed = parsed.GetResult(_seed) is not null ? parsed.GetValue(_seed)
-                : file?.Children.ContainsKey("seed") == true ? plan.Seed
-                : drawSeed(),
-            NodeArguments = GivenSecrets.Hide([.. keepsArguments ? plan.NodeArguments : [], .. afterDashes]),
-        };
+        if (parsed.Has(_seed))
+            plan = plan with { Seed = parsed.GetValue(_seed) };
+        else if (file?.Children.ContainsKey("seed") is not true)
+            plan = plan with { Seed = drawSeed() };
+        return plan with { NodeArguments = GivenSecrets.Hide([.. keepsArguments ? plan.NodeArguments : [], .. afterDashes]) };
     }
+
+    private static string TextOf(string path) => FileErrors.ReadOrRefuse(path, $"--plan {path} cannot be read");
 
     /// <summary>Sets the fields that no option gives as Maelstrom does (its <c>core.clj</c>, <c>client.clj</c> and workloads).</summary>
     private static Plan WithMaelstromDefaults(Plan plan, ParseResult parsed)
@@ -136,23 +130,15 @@ internal sealed class PlanArgumentParser
 }
 
 /// <summary>The options that name ssh hosts, for commands other than <c>run</c>.</summary>
-internal sealed class HostOptions
+internal static class HostOptions
 {
-    private readonly ImmutableArray<PlanOption> _options = PlanOptions.CreateForHosts();
-
-    public HostOptions(DocumentedCommand command)
-    {
-        foreach (var option in _options)
-            command.Add(option.Heading, option.Option);
-    }
-
-    /// <summary>Sets the fields of a plan that the options give.</summary>
-    public Plan Apply(ParseResult parsed, Plan plan) => _options.Aggregate(plan, (rest, option) => option.Apply(parsed, rest));
-
     /// <returns>A plan whose nodes are the hosts; null if no option is given.</returns>
     /// <exception cref="PlanException">Options are given, but no hosts.</exception>
-    public Plan? Read(ParseResult parsed) =>
-        _options.All(option => parsed.GetResult(option.Option) is not { Implicit: false }) ? null
-        : Apply(parsed, new Plan { Seed = 0, World = WorldCatalog.Ssh, Nodes = [] }) is { Nodes.IsEmpty: false } plan ? plan
-        : throw new PlanException("there are no hosts: name them with --nodes or --nodes-file");
+    public static Plan? ReadHosts(this PlanOption[] options, ParseResult parsed)
+    {
+        if (!options.Any(each => parsed.Has(each.Option)))
+            return null;
+        var plan = options.Apply(parsed, new Plan { Seed = 0, World = WorldCatalog.Ssh, Nodes = [] });
+        return plan.Nodes.IsEmpty ? throw new PlanException("there are no hosts: name them with --nodes or --nodes-file") : plan;
+    }
 }

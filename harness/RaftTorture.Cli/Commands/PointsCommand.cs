@@ -24,8 +24,8 @@ public sealed class PointsCommand
 
     private readonly Option<long> _seed = CommonOptions.WithDefault("--seed", "N", "The seed for the client workload.", 1L);
     private readonly Option<string?> _nodeBinary = CommonOptions.NodeBinary();
-    private readonly Option<bool> _stops = new("--stop-at-violation") { Description = "Stop at the first violation." };
-    private readonly Option<bool> _list = new("--list") { Description = "List the crash points without testing them." };
+    private readonly Flag _stops = new("--stop-at-violation", "Stop at the first violation.");
+    private readonly Flag _list = new("--list", "List the crash points without testing them.");
 
     public static Command Create()
     {
@@ -38,9 +38,8 @@ public sealed class PointsCommand
             new Example("raft-torture points --system etcd --budget 10", "Tests the most promising crash points of etcd for ten minutes."),
             { "Options", flags._budget, flags._minCoverage, flags._jobs, flags._stops, flags._list },
             { "Options", flags._seed, flags._store, flags._nodeBinary },
+            flags._options,
         };
-        foreach (var option in flags._options)
-            command.Add(option.Heading, option.Option);
         command.SetAction(flags.RunAsync);
         return command;
     }
@@ -50,7 +49,7 @@ public sealed class PointsCommand
         var plan = PlanOf(parsed);
         var programs = new NodeProgramOptions(parsed.GetValue(_nodeBinary));
         programs.DemandFor(plan);
-        var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
+        var (output, error) = (parsed.Output, parsed.Error);
         var jobs = JobPool.For(plan.World, parsed.GetValue(_jobs), output.WriteLine);
         var options = new PointSweepOptions(parsed.Minutes(_budget), jobs, OwnProgram.Command())
         {
@@ -63,7 +62,7 @@ public sealed class PointsCommand
         var resolved = ResolvedPlan.Resolve(plan, PlanOrigin.CommandLine);
         WorldSelector.Enter(resolved);
         using var interrupt = new Interrupt(
-            "Stopping after this test. Run the same command again to resume. Press Ctrl-C again to quit at once.");
+            "Stopping after this test. Run the same command again to resume.");
         var store = parsed.GetRequiredValue(_store);
         var problems = new RunProblems(error);
         var template = problems.TestRunOf(plan, store) with { System = resolved.System, Programs = programs };
@@ -73,8 +72,7 @@ public sealed class PointsCommand
 
     private Plan PlanOf(ParseResult parsed)
     {
-        var plan = _options.Aggregate(
-            PointSweep.DefaultPlan with { Seed = parsed.GetValue(_seed) }, (plan, option) => option.Apply(parsed, plan));
+        var plan = _options.Apply(parsed, PointSweep.DefaultPlan with { Seed = parsed.GetValue(_seed) });
         var system = SystemName.Parse(plan.System);
         return plan with
         {

@@ -19,22 +19,12 @@ public static class ReplayCommand
     public static Command Create()
     {
         var run = new SimulatedRunArgument(orRecorded: true);
-        var trace = new Option<string?>("--trace")
-        {
-            HelpName = "FILE",
-            Description = "Write the events of all nodes to a file, in the format of docs/histories/trace-format.md.",
-        };
-        var page = new Option<string?>("--out")
-        {
-            HelpName = "FILE",
-            Description = "Write an HTML page that animates the run. Default: replay.html for recordings and lessons, otherwise none.",
-        };
-        var scenario = new Option<string?>("--scenario")
-        {
-            HelpName = "NAME",
-            Description = $"Give {Lessons} instead of a run to write a page of lessons on Raft.",
-        };
-        scenario.AcceptOnlyFromAmong(Lessons);
+        var trace = new Flag<string?>(
+            "--trace", "FILE", "Write the events of all nodes to a file, in the format of docs/histories/trace-format.md.");
+        var page = new Flag<string?>(
+            "--out", "FILE", "Write an HTML page that animates the run. Default: replay.html for recordings and lessons, otherwise none.");
+        var scenario = new Flag<string?>("--scenario", "NAME", $"Give {Lessons} instead of a run to write a page of lessons on Raft.")
+        { Choices = [Lessons] };
         var command = new DocumentedCommand("replay",
             "Repeat a simulated run exactly and print its events, or write an HTML page that animates a recorded run.")
         {
@@ -51,15 +41,11 @@ public static class ReplayCommand
                 result.AddError($"give one thing to replay: a seed, a plan file, a run directory, a trace, or --scenario {Lessons}");
         });
         command.Working = "replaying";
-        command.SetAction((parsed, _) =>
+        command.SetAction(parsed => parsed.GetValue(run.Name) switch
         {
-            var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
-            return Task.FromResult(parsed.GetValue(run.Name) switch
-            {
-                null => Save("The secret lives of a Raft cluster", parsed.GetValue(page), output, AllLessons()),
-                var path when Traces.AreAt(path) => Save(Traces.At(path), parsed.GetValue(page), output),
-                _ => Replay(run.Read(parsed), parsed.GetValue(trace), parsed.GetValue(page), output, error),
-            });
+            null => Save("The secret lives of a Raft cluster", parsed.GetValue(page), parsed.Output, AllLessons()),
+            var path when Traces.AreAt(path) => Save(Traces.At(path), parsed.GetValue(page), parsed.Output),
+            _ => Replay(run.Read(parsed), parsed.GetValue(trace), parsed.GetValue(page), parsed.Output, parsed.Error),
         });
         return command;
     }
@@ -87,10 +73,7 @@ public static class ReplayCommand
         using var file = path is null ? null : new FileStream(path, FileMode.Create);
         var trace = file is null && page is null ? null : new RunTrace();
         var run = SimulatedRun.Of(recorded.Plan, recorded.Hooks, trace);
-        output.WriteLine(recorded.Title);
-        foreach (var line in RunNarrative.Of(run))
-            output.WriteLine(line);
-        output.WriteLine($"hash {run.Hash:x16}");
+        output.WriteLines([recorded.Title, .. RunNarrative.Of(run), $"hash {run.Hash:x16}"]);
         foreach (var line in trace?.Lines ?? [])
             file?.Write(line);
         if (page is not null)

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using RaftTorture.Cli.Help;
-using RaftTorture.Cli.Progress;
 using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Reporting.Campaigns;
@@ -25,13 +24,12 @@ public static class ReportCommand
         command.SetAction(parsed =>
         {
             if (CampaignDirectory.Exists(parsed.GetRequiredValue(path)))
-                return WritePage(CampaignDirectory.Open(parsed.GetRequiredValue(path)), parsed.InvocationConfiguration.Output);
+                return WritePage(CampaignDirectory.Open(parsed.GetRequiredValue(path)), parsed.Output);
             var directory = RunDirectory.Open(parsed.GetRequiredValue(path));
-            var record = Diagnosis.Add(RunDirectory.Load(directory.Path, parsed.InvocationConfiguration.Error.WriteLine));
-            var problems = new RunProblems(parsed.InvocationConfiguration.Error);
-            ArtifactWriter.Write(directory, record, withReport: true, withScript: true, problems.Warn);
-            CiJobOutput.Summarize(record, problems.Warn);
-            parsed.InvocationConfiguration.Output.WriteLine(directory.Report);
+            var record = Diagnosis.Add(RunDirectory.Load(directory.Path, parsed.Error.WriteLine));
+            ArtifactWriter.Write(directory, record, withReport: true, withScript: true, parsed.Warn);
+            CiJobOutput.Summarize(record, parsed.Warn);
+            parsed.Output.WriteLine(directory.Report);
             return directory.Unwritten.Count == 0 ? ExitCode.Valid : ExitCode.InternalError;
         });
         return command;

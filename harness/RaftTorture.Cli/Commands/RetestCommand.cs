@@ -24,11 +24,10 @@ public sealed class RetestCommand
             + "Default: all open findings of validations, and all saved reproducers.",
     };
 
-    private readonly Option<bool> _saves = new("--save")
-    {
-        Description = "First write a reproducer for each finding, open or fixed, into SYSTEM.reproducers beside the target file. "
-            + "Findings from real-time tests take minutes to replay, so they are saved only if you name them.",
-    };
+    private readonly Flag _saves = new(
+        "--save",
+        "First write a reproducer for each finding, open or fixed, into SYSTEM.reproducers beside the target file. "
+        + "Findings from real-time tests take minutes to replay, so they are saved only if you name them.");
 
     private readonly Option<double> _budget = CommonOptions.Budget("The time limit in minutes.", Retest.DefaultMinutes);
 
@@ -66,28 +65,30 @@ public sealed class RetestCommand
     {
         var all = own.Exists(Matches) ? own : [.. own.UnionBy(shipped, finding => finding.Id)];
         var matches = all.FindAll(Matches);
-        return matches.Find(each => each.Id == id || matches.Count == 1) ?? throw new PlanException(
-            matches is not [] ? $"several findings begin with '{id}': {Choices(matches)}"
-            : all is [] ? $"there is no finding '{id}': this store has no finding of the system, and no reproducer is saved"
-            : NearestName.Of(id, all.ConvertAll(each => each.Id)) is { } near ? $"there is no finding '{id}': did you mean {near}?"
-            : $"there is no finding '{id}': {Choices(all)}");
+        if (matches.Find(each => each.Id == id || matches.Count == 1) is { } found)
+            return found;
+        if (matches is not [])
+            throw new PlanException($"several findings begin with '{id}': {Choices(matches)}");
+        if (all is [])
+            throw new PlanException($"there is no finding '{id}': this store has no finding of the system, and no reproducer is saved");
+        var hint = NearestName.Of(id, all.ConvertAll(each => each.Id)) is { } near ? $"did you mean {near}?" : Choices(all);
+        throw new PlanException($"there is no finding '{id}': {hint}");
 
         bool Matches(Reproducer each) => id != "" && each.Id.StartsWith(id, StringComparison.Ordinal);
 
         static string Choices(List<Reproducer> findings) => $"choose from {string.Join(", ", findings.Select(each => each.Id))}";
     }
 
-    private static void Save(IEnumerable<Reproducer> findings, string folder, bool areNamed, TextWriter output)
+    /// <returns>A line that says where the finding was saved, or why not.</returns>
+    private static string Save(Reproducer finding, string folder, bool isNamed)
     {
-        foreach (var finding in findings)
-        {
-            var line = finding.Method == Method.Run && !areNamed
-                ? $"{finding.Id} is not saved, because it needs slow real-time tests. To save it, give its id."
-                : finding.NeverReproduced ? $"{finding.Id} is not saved, because none of its replays has failed."
-                : ReproducerFiles.Save(folder, finding) is { } path ? $"Saved {path}"
-                : $"{finding.Id} is not saved, because {Path.Combine(folder, finding.FileName)} exists.";
-            output.WriteLine(VisibleText.Of(line));
-        }
+        if (finding.Method == Method.Run && !isNamed)
+            return $"{finding.Id} is not saved, because it needs slow real-time tests. To save it, give its id.";
+        if (finding.NeverReproduced)
+            return $"{finding.Id} is not saved, because none of its replays has failed.";
+        return ReproducerFiles.Save(folder, finding) is { } path
+            ? $"Saved {path}"
+            : $"{finding.Id} is not saved, because {Path.Combine(folder, finding.FileName)} exists.";
     }
 
     /// <summary>Replays reproducer files. That needs no trend and changes none, so it suits a clone and a bisection.</summary>
@@ -97,15 +98,16 @@ public sealed class RetestCommand
             throw new PlanException($"'{id}' is not a reproducer file: give either ids or files");
         var findings = files.Select(file => ReproducerFiles.ReadFile(file, validation.Plan))
             .DistinctBy(each => (each.Id, each.Test)).ToList();
+        var folder = ReproducerFiles.FolderOf(validation.Plan.Systems[0]);
         if (parsed.GetValue(_saves))
-            Save(findings, ReproducerFiles.FolderOf(validation.Plan.Systems[0]), areNamed: true, parsed.InvocationConfiguration.Output);
+            parsed.Output.WriteLines(findings.Select(each => Save(each, folder, isNamed: true)));
         return _options.RunAsync(
             parsed, validation with { Plan = Retest.Create(validation.Plan, findings, areNamed: true) }, usesTrend: false);
     }
 
     private async Task<int> RunAsync(ParseResult parsed)
     {
-        var (output, ids) = (parsed.InvocationConfiguration.Output, parsed.GetValue(_ids) ?? []);
+        var (output, ids) = (parsed.Output, parsed.GetValue(_ids) ?? []);
         if (ids.FirstOrDefault(id => id.StartsWith('-')) is { } flag)
             throw new PlanException($"'{flag}' is not a flag of retest: see raft-torture retest --help");
         var validation = _options.Prepare(parsed, parsed.GetValue(_budget));
@@ -121,10 +123,10 @@ public sealed class RetestCommand
 
         // Findings from another world are tracked separately in the trend, so a retest in this world cannot close them.
         if (history.Where(each => each.IsOpen).Select(each => each.Finding.World).Except(plan.Worlds).FirstOrDefault() is { } world)
-            Warn($"Some findings were found with --world {world}. Give that flag to retest them.");
+            parsed.Warn($"Some findings were found with --world {world}. Give that flag to retest them.");
         history.RemoveAll(each => each.Finding.World != plan.Worlds[0]);
         List<Reproducer> all = [.. saved.UnionBy(history.Select(each => each.Finding), finding => finding.Id)];
-        var standalone = StandaloneFindings.Read(parsed.GetRequiredValue(_options.Campaign.Store), plan, Warn);
+        var standalone = StandaloneFindings.Read(parsed.GetRequiredValue(_options.Campaign.Store), plan, parsed.Warn);
 
         // If an id was fixed and has been found again, the test that found it again is the one to replay.
         var open = saved.Concat(history.Where(each => each.IsOpen).Select(each => each.Finding));
@@ -132,7 +134,7 @@ public sealed class RetestCommand
         var shipped = ReproducerFiles.ReadShipped(plan);
         var named = ids.Select(id => Find(id, candidates, shipped)).Distinct().ToList();
         if (saves)
-            Save((ids is [] ? all : named).Except(saved), folder, areNamed: ids is not [], output);
+            output.WriteLines((ids is [] ? all : named).Except(saved).Select(each => Save(each, folder, isNamed: ids is not [])));
         var chosen = ids is not [] ? named
             : all.FindAll(finding => finding.IsSaved || (saves && finding.Method != Method.Run) || history.Contains((finding, true)));
         if (chosen.Count > 0)
@@ -150,7 +152,5 @@ public sealed class RetestCommand
         if (shipped is not [])
             output.WriteLine($"To reproduce a known bug, give its id: {string.Join(", ", shipped.Select(finding => finding.Id))}");
         return hasValidated ? ExitCode.Valid : ExitCode.Unknown;
-
-        void Warn(string line) => Failure.Say(line, parsed.InvocationConfiguration.Error);
     }
 }

@@ -38,22 +38,18 @@ public static class RunCommand
         var testCount = CommonOptions.WithDefault("--test-count", "N", "The number of runs, each with the next seed.", 1);
         var store = CommonOptions.Store();
         var jobs = CommonOptions.Jobs();
-        var target = new Option<string?>("--out")
-        {
-            HelpName = "DIR",
-            Description = "The directory of a single run. Default: a new one in the store.",
-        };
-        var noReport = new Option<bool>("--no-report") { Description = "Do not write report.html." };
-        var details = new Option<bool>("--details") { Description = "Also print each check, and each situation with its result." };
+        var target = new Flag<string?>("--out", "DIR", "The directory of a single run. Default: a new one in the store.");
+        var noReport = new Flag("--no-report", "Do not write report.html.");
+        var details = new Flag("--details", "Also print each check, and each situation with its result.");
         var nodeBinary = CommonOptions.NodeBinary();
-        var otherNodeBinary = new Option<string?>("--other-node-binary") { HelpName = "PATH", Description = "A second version of the node. The fault `restart` then switches between the two." };
-        var nodeImage = new Option<string?>("--node-image")
-        {
-            HelpName = "NAME",
-            Description = "Only with --world docker: an image of the node, whose entry point takes the node's arguments. "
-                + "Default: built from the node's binary.",
-        };
-        var otherNodeImage = new Option<string?>("--other-node-image") { HelpName = "NAME", Description = "Only with --world docker: an image of a second version of the node." };
+        var otherNodeBinary = new Flag<string?>(
+            "--other-node-binary", "PATH", "A second version of the node. The fault `restart` then switches between the two.");
+        var nodeImage = new Flag<string?>(
+            "--node-image", "NAME",
+            "Only with --world docker: an image of the node, whose entry point takes the node's arguments. "
+            + "Default: built from the node's binary.");
+        var otherNodeImage = new Flag<string?>(
+            "--other-node-image", "NAME", "Only with --world docker: an image of a second version of the node.");
         var command = new DocumentedCommand("run", "Start a cluster, inject faults on a seeded schedule, and check whether the clients' history is linearizable.")
         {
             new Example("raft-torture run --system my-raft.yaml", "Tests your own system for a minute."),
@@ -79,7 +75,7 @@ public static class RunCommand
             var programs = new NodeProgramOptions(
                 parsed.GetValue(nodeBinary), parsed.GetValue(otherNodeBinary), parsed.GetValue(nodeImage), parsed.GetValue(otherNodeImage));
             var plan = resolved.Plan with { HasOtherVersion = programs.HasOther || resolved.System?.Other is not null };
-            var problems = new RunProblems(parsed.InvocationConfiguration.Error);
+            var problems = new RunProblems(parsed.Error);
             var run = problems.TestRunOf(plan, parsed.GetRequiredValue(store)) with
             {
                 System = resolved.System,
@@ -98,10 +94,9 @@ public static class RunCommand
                 ArtifactWriter.DemandRoom(path, plan, withReport: !parsed.GetValue(noReport));
             }
 
-            var console = Terminal.Open(parsed.InvocationConfiguration.Output);
+            var console = Terminal.Open(parsed.Output);
             var pool = JobPool.For(plan.World, count == 1 ? 1 : parsed.GetValue(jobs), console.Profile.Out.Writer.WriteLine);
-            foreach (var note in resolved.Notes)
-                console.Profile.Out.Writer.WriteLine(note);
+            console.Profile.Out.Writer.WriteLines(resolved.Notes);
             var trials = count == 1 ? parsed.GetValue(jobs) : null;
             return await RunBatchAsync(run, count, pool, trials, console, problems, parsed.GetValue(details));
         });

@@ -18,7 +18,7 @@ internal static class SchemaCommand
         };
         command.SetAction(parsed =>
         {
-            parsed.InvocationConfiguration.Output.Write(File.ReadAllText(PathOf(parsed.GetRequiredValue(kind))));
+            parsed.Output.Write(File.ReadAllText(PathOf(parsed.GetRequiredValue(kind))));
             return ExitCode.Valid;
         });
         return command;

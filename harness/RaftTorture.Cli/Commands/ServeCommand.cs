@@ -24,7 +24,7 @@ public static class ServeCommand
         {
             var folder = parsed.ExistingStore(store);
             await using var server = await StartAsync(folder, parsed.GetValue(port));
-            parsed.InvocationConfiguration.Output.WriteLine($"{server.Address} shows {Path.GetFullPath(folder)}. Press Ctrl-C to stop.");
+            parsed.Output.WriteLine($"{server.Address} shows {Path.GetFullPath(folder)}. Press Ctrl-C to stop.");
             using var interrupt = new Interrupt("Stopping.");
             await Task.Delay(Timeout.Infinite, interrupt.Token).ContinueWith(_ => { }, TaskScheduler.Default);
             return ExitCode.Valid;

@@ -23,11 +23,9 @@ public static class ShrinkCommand
         var run = new SimulatedRunArgument();
         run.Name.HelpName = "SEED|PLAN-FILE|RUN-DIRECTORY";
         run.Name.Description += " You can also give the directory of a real run.";
-        var target = new Option<string?>("--out")
-        {
-            HelpName = "FILE",
-            Description = "The plan file to write. Default: shrunk-SEED.yaml, shrunk-SEED-MUTANT.yaml, or shrunk.yaml in a run directory.",
-        };
+        var target = new Flag<string?>(
+            "--out", "FILE",
+            "The plan file to write. Default: shrunk-SEED.yaml, shrunk-SEED-MUTANT.yaml, or shrunk.yaml in a run directory.");
         var budget = CommonOptions.Budget(
             "The total time limit in minutes. Run the same command again to resume.", RunShrinker.DefaultBudget.TotalMinutes);
         var jobs = CommonOptions.Jobs();
@@ -42,7 +40,7 @@ public static class ShrinkCommand
         command.Add("Real runs", budget, jobs);
         command.SetAction(async parsed =>
         {
-            var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
+            var (output, error) = (parsed.Output, parsed.Error);
             if (parsed.GetValue(run.Name) is { } folder && !ulong.TryParse(folder, out _) && Directory.Exists(folder))
             {
                 if (run.HasOptions(parsed))
@@ -80,7 +78,7 @@ public static class ShrinkCommand
         output.WriteLine(VisibleText.Of(failed.Verdict.Summary));
         if (trials.Results.Count > 0)
             error.WriteLine($"resumed after {trials.Results.Count} runs");
-        using var interrupt = new Interrupt("Stopping. Run the same command again to resume. Press Ctrl-C again to quit at once.");
+        using var interrupt = new Interrupt("Stopping. Run the same command again to resume.");
         if (await shrinker.ShrinkAsync(budget, interrupt.Token) is not { } shrunk)
         {
             output.WriteLine($"not shrunk: in {trials.Results.Count} runs, no replay of its faults failed twice"
@@ -119,7 +117,7 @@ public static class ShrinkCommand
 
         OutputFile.Plan.Demand(path);
         output.WriteLine($"{finding.Signature} at {finding.AtMs} ms, with {RunSize.Of(failing)}");
-        using var interrupt = new Interrupt("Stopping, with the smallest run so far. Press Ctrl-C again to quit at once.");
+        using var interrupt = new Interrupt("Stopping, with the smallest run so far.");
         var (progress, told) = (new Throttle(output, TimeSpan.FromSeconds(2)), RunSize.Of(failing));
         var smallest = Shrinker.Shrink(failing, recorded.Hooks, ParallelFirst.Until(interrupt.Token), smaller =>
         {
@@ -128,13 +126,10 @@ public static class ShrinkCommand
         });
         output.WriteLine($"{(interrupt.Token.IsCancellationRequested ? "interrupted, smallest run so far" : "smallest run")}: {RunSize.Of(smallest)}");
         OutputFile.Plan.Write(path, RecordedRunYaml.Write(smallest, recorded.Mutant));
-        output.WriteLine();
-        foreach (var line in RunNarrative.Of(smallest))
-            output.WriteLine(line);
+        output.WriteLines(["", .. RunNarrative.Of(smallest)]);
         if (FindingCause.Of(smallest, recorded.Hooks, ParallelFirst.Until(interrupt.Token)) is { } cause)
             output.WriteLine(cause.Sentence);
-        output.WriteLine();
-        output.WriteLine($"repeat: {OwnProgram.Name} replay {path}");
+        output.WriteLines("", $"repeat: {OwnProgram.Name} replay {path}");
         return ExitCode.Invalid;
     }
 }

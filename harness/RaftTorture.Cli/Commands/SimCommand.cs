@@ -3,7 +3,6 @@ using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Simulations;
 using RaftTorture.Cli.Simulations.Plans;
 using RaftTorture.Engine.Artifacts;
-using RaftTorture.Engine.Campaigns;
 using RaftTorture.Mutants;
 using RaftTorture.Simulation.Runs;
 
@@ -16,19 +15,17 @@ public static class SimCommand
     {
         var seed = CommonOptions.FirstSeed();
         var count = CommonOptions.AtLeastOne("--test-count", "The number of seeds to run. All CPUs are used.", 1, "runs nothing");
-        var exploresNew = new Option<bool>("--explore-new")
-        {
-            Description = "Guide half of the runs towards protocol states that no run has reached yet. "
-                + "The same first seed gives the same search.",
-        };
-        var points = new Option<bool>("--points")
-        {
-            Description = "Inject a fault at every write, fsync, rename and message of three short runs. "
-                + "--test-count then limits the number of faults. Default: all.",
-        };
+        var exploresNew = new Flag(
+            "--explore-new",
+            "Guide half of the runs towards protocol states that no run has reached yet. "
+            + "The same first seed gives the same search.");
+        var points = new Flag(
+            "--points",
+            "Inject a fault at every write, fsync, rename and message of three short runs. "
+            + "--test-count then limits the number of faults. Default: all.");
         var mutant = MutantOptions.One("correct nodes");
-        var coverage = new Option<bool>("--coverage") { Description = "Also print which limits and rare branches were reached." };
-        var verbose = new Option<bool>("--verbose", "-v") { Description = "For one seed, also print its settings, its faults, and the steps before the finding." };
+        var coverage = new Flag("--coverage", "Also print which limits and rare branches were reached.");
+        var verbose = new Flag("--verbose", "For one seed, also print its settings, its faults, and the steps before the finding.", "-v");
         var command = new DocumentedCommand("sim", "Simulate clusters in virtual time. The same seed gives the same run on every machine.")
         {
             new Example("raft-torture sim --seed 42", "Simulates one cluster, and prints its finding."),
@@ -48,7 +45,7 @@ public static class SimCommand
         command.SetAction(parsed =>
         {
             var (first, runs, broken) = (parsed.GetValue(seed), parsed.GetValue(count), MutantCatalog.Find(parsed.GetValue(mutant)));
-            var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
+            var (output, error) = (parsed.Output, parsed.Error);
             var (hooks, tally) = (MutantCatalog.HooksOf(broken), parsed.GetValue(coverage) ? new CoverageTally() : null);
             var exitCode = runs == 1 && !parsed.GetValue(points) && !parsed.GetValue(exploresNew)
                 ? Report(Play(0), broken, parsed.GetValue(verbose), output)
@@ -60,10 +57,10 @@ public static class SimCommand
 
             int Sweep()
             {
-                using var interrupt = new Interrupt("Stopping, and printing the findings so far. Press Ctrl-C again to quit at once.");
+                using var interrupt = new Interrupt("Stopping, and printing the findings so far.");
                 if (parsed.GetValue(points))
                 {
-                    int? most = parsed.GetResult(count) is { Implicit: false } ? runs : null;
+                    int? most = parsed.Has(count) ? runs : null;
                     return new StrikeReport(first, broken, output).Run(most, parsed.GetValue(verbose), error, interrupt.Token);
                 }
                 var progress = new Throttle(error, TimeSpan.FromSeconds(2));
@@ -83,7 +80,7 @@ public static class SimCommand
         foreach (var (number, run) in result.Examples)
         {
             var path = $"{(run.Finding is null ? "unknown" : "found")}-{new RecordedRun(run.Plan, mutant, run.Hash).FileName}.yaml";
-            CampaignOutput.Try(() => OutputFile.Plan.Write(path, RecordedRunYaml.Write(run, mutant)), output.WriteLine);
+            FileErrors.Try(() => OutputFile.Plan.Write(path, RecordedRunYaml.Write(run, mutant)), output.WriteLine);
             output.WriteLine($"run {number}: {Describe(run)}");
             output.WriteLine($"  repeat: {OwnProgram.Name} replay {path}");
             if (run.Finding is not null)
@@ -136,8 +133,7 @@ public static class SimCommand
         if (isVerbose)
         {
             output.WriteLine($"seed {result.Plan.Seed}: {string.Join(output.NewLine, RunNarrative.SettingsOf(result.Plan))}");
-            foreach (var fault in result.Plan.Faults)
-                output.WriteLine($"  {fault}");
+            output.WriteLines(result.Plan.Faults.Select(fault => $"  {fault}"));
             output.WriteLine(result.Finding?.ToString() ?? Describe(result));
         }
         else

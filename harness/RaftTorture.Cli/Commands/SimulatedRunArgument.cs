@@ -3,7 +3,6 @@ using System.Globalization;
 using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Simulations.Plans;
 using RaftTorture.Mutants;
-using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Simulation.Points;
 using RaftTorture.Simulation.Runs;
@@ -17,11 +16,7 @@ internal sealed class SimulatedRunArgument
 {
     private const string Simulated = "A simulated run: its seed, such as 42; its seed and hash, 42@0123456789abcdef; or its plan file";
 
-    private readonly Option<string?> _strike = new("--strike")
-    {
-        HelpName = "TEXT",
-        Description = "A fault that `sim --points` printed for this seed.",
-    };
+    private readonly Flag<string?> _strike = new("--strike", "TEXT", "A fault that `sim --points` printed for this seed.");
     private readonly Option<string?> _mutant = MutantOptions.One("the one in the plan, or correct nodes");
 
     /// <param name="orRecorded">The argument may also be the path of a recording, or be left out. The command must then look at <see cref="Name"/> first.</param>
@@ -76,18 +71,7 @@ internal sealed class SimulatedRunArgument
             : throw new PlanException($"{text} is not a seed with a hash: write {seed}, or {seed}@ and the 16 digits that the run printed");
     }
 
-    private static string TextOf(string path)
-    {
-        if (Directory.Exists(path))
-            throw new PlanException(
-                $"{path} is a folder: only simulated runs can be replayed exactly, so give the seed or plan file of one");
-        try
-        {
-            return YamlFile.Read(path);
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            throw new PlanException($"{path} is neither a seed nor a readable plan file: {failure.Message}", failure);
-        }
-    }
+    private static string TextOf(string path) => Directory.Exists(path)
+        ? throw new PlanException($"{path} is a folder: only simulated runs can be replayed exactly, so give the seed or plan file of one")
+        : FileErrors.ReadOrRefuse(path, $"{path} is neither a seed nor a readable plan file");
 }

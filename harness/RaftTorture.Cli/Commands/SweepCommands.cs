@@ -58,8 +58,8 @@ public static class SweepCommands
             ("--mutant", null), ("--snapshot-threshold", null), ("--liveness-limit", null), ("--ext4-defaults", null),
             ("--write-back", null), ("--stop-at-violation", "Stop at the first finding."),
         ];
-        PlanOption[] options = [.. PlanOptions.Create().Where(option => flags.Any(each => each.Flag == option.Option.Name))];
-        var seed = new Option<long?>("--seed") { HelpName = "N", Description = $"{seedDescription} Default: 1." };
+        var options = PlanOptions.Only([.. flags.Select(each => each.Flag)]);
+        var seed = new Flag<long?>("--seed", "N", $"{seedDescription} Default: 1.");
         var (store, jobs) = (CommonOptions.Store(), CommonOptions.Jobs());
         jobs.Description = "The maximum number of parallel clusters. Default: the number of CPUs plus two, if memory allows.";
         var nodeBinary = CommonOptions.NodeBinary();
@@ -72,10 +72,10 @@ public static class SweepCommands
         {
             var start = new Plan { Seed = parsed.GetValue(seed) ?? 1, World = WorldCatalog.Lockstep };
             start = start with { System = parsed.GetValue(system) ?? start.System };
-            var written = withDefaults(options.Aggregate(start, (plan, each) => each.Apply(parsed, plan)));
+            var written = withDefaults(options.Apply(parsed, start));
             var resolved = ResolvedPlan.Resolve(written, PlanOrigin.CommandLine);
             WorldSelector.Enter(resolved);
-            var problems = new RunProblems(parsed.InvocationConfiguration.Error);
+            var problems = new RunProblems(parsed.Error);
             var run = problems.TestRunOf(resolved.Plan, parsed.GetRequiredValue(store)) with
             {
                 System = resolved.System,
@@ -83,7 +83,7 @@ public static class SweepCommands
                 WritesReport = _ => true,
             };
             using var interrupt = new Interrupt();
-            var console = Terminal.Open(parsed.InvocationConfiguration.Output);
+            var console = Terminal.Open(parsed.Output);
             var (show, _) = await RunConclusion.AwaitAsync(
                 () => SweepProgress.RunAsync(run, parsed.GetValue(jobs), console, interrupt.Token), console, problems, interrupt.Token);
             return show();

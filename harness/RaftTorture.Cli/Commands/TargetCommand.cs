@@ -4,7 +4,6 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Campaigns;
 using RaftTorture.Cli.Help;
 using RaftTorture.Docker.Compose;
-using RaftTorture.Engine;
 using RaftTorture.Engine.Methods;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
@@ -26,16 +25,11 @@ public static class TargetCommand
     private static DocumentedCommand New()
     {
         var path = new Argument<string>("file") { Description = "The file to write. Default: my-raft.yaml.", DefaultValueFactory = _ => "my-raft.yaml" };
-        var from = new Option<string?>("--from")
-        {
-            HelpName = "NAME",
-            Description = $"Copy a built-in target file, and the files that belong to it: {string.Join(", ", TargetSkeleton.Systems)}.",
-        };
-        var compose = new Option<string?>("--compose")
-        {
-            HelpName = "FILE",
-            Description = "Start from a Compose file whose services are the nodes. Add --from if they run a built-in system.",
-        };
+        var from = new Flag<string?>(
+            "--from", "NAME",
+            $"Copy a built-in target file, and the files that belong to it: {string.Join(", ", TargetSkeleton.Systems)}.");
+        var compose = new Flag<string?>(
+            "--compose", "FILE", "Start from a Compose file whose services are the nodes. Add --from if they run a built-in system.");
         var command = new DocumentedCommand("new", "Write a target file to start from, and its schema for editors.")
         {
             path,
@@ -54,8 +48,7 @@ public static class TargetCommand
             var written = string.Join(", ", WriteNew(file, system, text));
             var check = $"{OwnProgram.Name} target check {RepeatCommand.Quoted(file)}";
             var next = system is null ? $"Fill it in, then run `{check}`." : $"Test it with `{check}`.";
-            foreach (var line in guess.Append($"Wrote {written}. {next}"))
-                parsed.InvocationConfiguration.Output.WriteLine(VisibleText.Of(line));
+            parsed.Output.WriteLines([.. guess, $"Wrote {written}. {next}"]);
             return ExitCode.Valid;
         });
         return command;
@@ -98,10 +91,8 @@ public static class TargetCommand
         command.SetAction(async (parsed, cancellationToken) =>
         {
             var rows = await Task.WhenAll(SystemCatalog.Names.Select(async name => (name, await StateOfAsync(name, cancellationToken))));
-            var output = parsed.InvocationConfiguration.Output;
-            new HelpPage(output, Terminal.WidthOf(output)).WriteList("Systems", rows);
-            output.WriteLine();
-            output.WriteLine($"Test one: {OwnProgram.Name} validate tiny-raft");
+            new HelpPage(parsed.Output, Terminal.WidthOf(parsed.Output)).WriteList("Systems", rows);
+            parsed.Output.WriteLines("", $"Test one: {OwnProgram.Name} validate tiny-raft");
             return ExitCode.Valid;
         });
         return command;
@@ -128,42 +119,36 @@ public static class TargetCommand
         {
             Description = $"A target file, or a built-in system: {string.Join(", ", SystemCatalog.Names)}.",
         };
-        var world = new Option<string?>("--world")
-        {
-            HelpName = "NAME",
-            Description = "Where the nodes run: netns, docker, ssh, local. Default: netns; docker for an image or a Compose file.",
-        };
-        var logs = new Option<string?>("--logs")
-        {
-            HelpName = "DIR",
-            Description = "Keep the logs of a failure or a remark in a new folder below DIR. Default: the directory for temporary files.",
-        };
+        var world = new Flag<string?>(
+            "--world", "NAME", "Where the nodes run: netns, docker, ssh, local. Default: netns; docker for an image or a Compose file.");
+        var logs = new Flag<string?>(
+            "--logs", "DIR",
+            "Keep the logs of a failure or a remark in a new folder below DIR. Default: the directory for temporary files.");
+        var options = PlanOptions.Only("--system-option", "--node-arg", "--snapshot-threshold");
+        var hosts = PlanOptions.CreateForHosts();
         var command = new DocumentedCommand("check", "Try each operation and command on a cluster, and forecast what can be tested.")
         {
             path,
             new Example("raft-torture target check my-raft.yaml", "Tests my-raft.yaml in network namespaces."),
-            { "Options", world, logs },
+            { "Options", [world, logs, .. options.Select(each => each.Option)] },
+            hosts,
         };
-        PlanOption[] options =
-            [.. PlanOptions.Create().Where(e => e.Option.Name is "--system-option" or "--node-arg" or "--snapshot-threshold")];
-        command.Add("Options", options.Select(each => each.Option));
-        var hosts = new HostOptions(command);
         command.SetAction(async parsed =>
         {
             var plan = DescriptionCheck.DefaultPlan with { System = parsed.GetRequiredValue(path), World = WorldCatalog.Netns };
-            plan = options.Aggregate(plan, (rest, option) => option.Apply(parsed, rest));
+            plan = options.Apply(parsed, plan);
             var system = SystemCatalog.FindToCheck(plan);
             if (system is { NeedsImages: true })
                 plan = plan with { Nodes = system.ComposeNodes ?? plan.Nodes, World = WorldCatalog.Docker };
             plan = hosts.Apply(parsed, plan with { World = parsed.GetValue(world) ?? plan.World });
             WorldSelector.Enter(ResolvedPlan.Resolve(plan, PlanOrigin.CommandLine, system));
             using var interrupt = new Interrupt();
-            var problems = new RunProblems(parsed.InvocationConfiguration.Error);
+            var problems = new RunProblems(parsed.Error);
             var directory = new Lazy<RunDirectory>(() => parsed.GetValue(logs) is { } folder
                 ? RunDirectory.At(Path.Combine(folder, $"check-{Guid.NewGuid():N}"))
                 : RunDirectory.CreateTemporary("raft-torture-target-"));
             var run = problems.TestRunOf(plan, () => directory.Value) with { System = SystemCatalog.FindToCheck(plan) };
-            return problems.ExitCodeOf(await TestAsync(run, directory, parsed.InvocationConfiguration.Output, interrupt.Token));
+            return problems.ExitCodeOf(await TestAsync(run, directory, parsed.Output, interrupt.Token));
         });
         return command;
     }
@@ -184,14 +169,13 @@ public static class TargetCommand
             var run = $"{OwnProgram.Name} run --system {RepeatCommand.Quoted(plan.System)} --world {plan.World}"
                 + (plan.Traits().HasRemoteHosts ? $" --nodes {RepeatCommand.Quoted(string.Join(',', plan.Nodes))}" : "");
             var next = isDefaultWorld ? $"{OwnProgram.Name} validate {RepeatCommand.Quoted(plan.System)}" : run;
-            var things = $"{English.Count(wrong, "check")} failed.";
+            var failed = $"{English.Count(wrong, "check")} failed.";
             if (wrong > 0)
             {
-                output.WriteLine(
-                    check.HasProposal ? $"Paste that into {plan.System}, and check it again."
-                    : isDescribedWell
-                        ? $"{things} The target file works, so this is most likely a bug in the system. Test the rest with `{next}`."
-                    : $"{things} Correct {plan.System}, or the system.");
+                var advice = isDescribedWell
+                    ? $"The target file works, so this is most likely a bug in the system. Test the rest with `{next}`."
+                    : $"Correct {plan.System}, or the system.";
+                output.WriteLine(check.HasProposal ? $"Paste that into {plan.System}, and check it again." : $"{failed} {advice}");
                 return Validity.Invalid;
             }
 
@@ -217,8 +201,7 @@ public static class TargetCommand
         var files = RunDirectory.At(Path.Combine(directory.Path, "forecast"));
         var forecast = await ForecastRun.StartAsync(subject, plan, files, ValidationOptions.StartAsync, jobs: null, interrupt);
         interrupt.ThrowIfCancellationRequested();
-        foreach (var line in forecast.Lines(plan))
-            output.WriteLine(VisibleText.Of(line));
+        output.WriteLines(forecast.Lines(plan));
         return forecast;
     }
 }

@@ -55,11 +55,9 @@ public static class TraceCommand
             output.WriteLine(row.TrimEnd());
         }
 
-        output.WriteLine();
-        foreach (var notice in check.Notices)
-            output.WriteLine(VisibleText.Of(notice));
+        output.WriteLines(["", .. check.Notices]);
         output.WriteLine(
-            $"{VerdictWords.Symbol(check.Validity)} {VerdictWords.Word(check.Validity)}: {check.Lines:N0} lines of {check.Nodes} nodes; "
+            $"{VerdictWords.Label(check.Validity)}: {check.Lines:N0} lines of {check.Nodes} nodes; "
             + $"{Count(check, Validity.Valid)} guarantees hold, {Count(check, Validity.Invalid)} broken, {Count(check, Validity.Unknown)} not tested");
     }
 

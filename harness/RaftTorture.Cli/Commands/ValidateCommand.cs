@@ -3,7 +3,6 @@ using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Campaigns;
 using RaftTorture.Cli.Help;
-using RaftTorture.Cli.Progress;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Methods;
 using RaftTorture.Running.Files;
@@ -18,11 +17,8 @@ public sealed class ValidateCommand
 
     private readonly Option<double> _budget = CommonOptions.Budget("The total time limit in minutes.", Validation.DefaultMinutes);
 
-    private readonly Option<long?> _seed = new("--seed")
-    {
-        HelpName = "N",
-        Description = "The first seed. Default: continue after the last validation's seeds, and retest its findings.",
-    };
+    private readonly Flag<long?> _seed = new(
+        "--seed", "N", "The first seed. Default: continue after the last validation's seeds, and retest its findings.");
 
     private readonly Option<bool> _stops = new(Validation.StopFlag) { Description = "Stop at the first finding." };
     private readonly ValidationOptions _options = new();
@@ -61,7 +57,7 @@ public sealed class ValidateCommand
             var resolved = ResolvedPlan.Resolve(PlanYaml.Parse(YamlFile.Read(files.Plan), files.Plan), PlanOrigin.File);
             WorldSelector.Enter(resolved);
             using var interrupt = new Interrupt();
-            var problems = new RunProblems(parsed.InvocationConfiguration.Error);
+            var problems = new RunProblems(parsed.Error);
             var run = problems.TestRunOf(resolved.Plan, () => files) with { System = resolved.System, WritesReport = _ => true };
             await method.RunAsync(run, interrupt.Token);
             return problems.ExitCodeOf(Validity.Valid);

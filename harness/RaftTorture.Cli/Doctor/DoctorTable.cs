@@ -1,9 +1,6 @@
 using System.Collections.Immutable;
-using System.Text.Encodings.Web;
-using System.Text.Json;
-using System.Text.Json.Serialization;
 using RaftTorture.Linux;
-using RaftTorture.Reporting.Charts;
+using RaftTorture.Reporting.Exports;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 using Spectre.Console;
@@ -28,6 +25,17 @@ public static class DoctorTable
             console.Profile.Out.Writer.WriteLine(line);
     }
 
+    /// <summary>The same as JSON: an object for each world, with its <c>faults</c> by name.</summary>
+    public static string Json(ImmutableArray<WorldHealth> worlds) => PublishedJson.Write(worlds.ToDictionary(
+        world => world.World,
+        world => new
+        {
+            world.Itself.Works,
+            world.Itself.Words,
+            world.Itself.Remedy,
+            Faults = world.Faults.ToDictionary(fault => fault.Key.Word(), fault => fault.Value),
+        }));
+
     /// <summary>One line for each remedy: first what it enables, then the reason, then the command.</summary>
     public static IEnumerable<string> Remedies(ImmutableArray<WorldHealth> worlds) =>
         from missing in worlds.SelectMany(Missing)
@@ -45,28 +53,4 @@ public static class DoctorTable
 
     private static Text Cell(Ability ability) =>
         new($"{(ability.Works ? "✓" : "✗")} {ability.Words}", new Style(ability.Works ? Color.Green : Color.Red));
-}
-
-/// <summary>
-/// Formats the results of <c>doctor</c> as JSON: an object for each world, with <c>works</c>, <c>words</c>, <c>remedy</c> if there is one,
-/// and <c>faults</c> by name.
-/// </summary>
-public static class DoctorJson
-{
-    private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
-    {
-        WriteIndented = true,
-        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-    };
-
-    public static string Of(ImmutableArray<WorldHealth> worlds) => JsonSerializer.Serialize(worlds.ToDictionary(world => world.World, Of), Options);
-
-    private static WorldEntry Of(WorldHealth world) => new(
-        world.Itself.Works,
-        world.Itself.Words,
-        world.Itself.Remedy,
-        world.Faults.ToDictionary(fault => fault.Key.Word(), fault => fault.Value));
-
-    private sealed record WorldEntry(bool Works, string Words, string? Remedy, Dictionary<string, Ability> Faults);
 }

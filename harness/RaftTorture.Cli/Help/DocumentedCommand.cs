@@ -1,4 +1,5 @@
 using System.CommandLine;
+using RaftTorture.Cli.Commands;
 
 namespace RaftTorture.Cli.Help;
 
@@ -36,6 +37,12 @@ internal sealed class DocumentedCommand(string name, string description) : Comma
         foreach (var group in _groups)
             group.Options.RemoveAll(option => names.Contains(option.Name));
         _groups.Insert(0, (heading, [.. names.Select(name => Options.Single(option => option.Name == name))]));
+    }
+
+    public void Add(IEnumerable<PlanOption> options)
+    {
+        foreach (var each in options)
+            Add(each.Heading, each.Option);
     }
 
     public void Add(Example example) => _examples.Add(example);

@@ -1,5 +1,5 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.Diagnostics;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Reporting.Charts;
 using RaftTorture.Reporting.Summaries;
@@ -18,12 +18,10 @@ public sealed class RunMeter(Plan plan, TimeProvider time) : IRunObserver
     private readonly long _start = time.GetTimestamp();
     private readonly Queue<(long Timestamp, long LatencyNs)> _recent = new();
     private readonly List<Receipt> _receipts = [];
-    private readonly Queue<string> _notices = new();
+    private readonly Dictionary<EventType, long> _counts = new() { [EventType.Ok] = 0, [EventType.Fail] = 0, [EventType.Info] = 0 };
+    private readonly ConcurrentQueue<string> _notices = [];
     private (Phase Phase, long Timestamp)? _phase;
     private LeaderSeen? _leader;
-    private long _ok;
-    private long _fail;
-    private long _info;
 
     public void PhaseStarted(PhaseStarted phase)
     {
@@ -35,7 +33,7 @@ public sealed class RunMeter(Plan plan, TimeProvider time) : IRunObserver
     {
         lock (_gate)
         {
-            Count(type);
+            _counts[type]++;
             _recent.Enqueue((time.GetTimestamp(), latencyNs));
             ForgetOld();
         }
@@ -53,11 +51,7 @@ public sealed class RunMeter(Plan plan, TimeProvider time) : IRunObserver
             _leader = leader;
     }
 
-    public void Notice(string line)
-    {
-        lock (_gate)
-            _notices.Enqueue(line);
-    }
+    public void Notice(string line) => _notices.Enqueue(line);
 
     public MeterReading Read()
     {
@@ -69,9 +63,9 @@ public sealed class RunMeter(Plan plan, TimeProvider time) : IRunObserver
                 _phase?.Phase,
                 time.GetElapsedTime(_start),
                 Remaining(),
-                _ok,
-                _fail,
-                _info,
+                _counts[EventType.Ok],
+                _counts[EventType.Fail],
+                _counts[EventType.Info],
                 _recent.Count,
                 latencies.IsEmpty ? null : latencies.At(0.5),
                 latencies.IsEmpty ? null : latencies.At(0.99),
@@ -81,23 +75,11 @@ public sealed class RunMeter(Plan plan, TimeProvider time) : IRunObserver
     }
 
     /// <summary>The messages for the user since the last call.</summary>
-    public IReadOnlyList<string> TakeNotices()
+    public IEnumerable<string> TakeNotices()
     {
-        lock (_gate)
-        {
-            var notices = _notices.ToArray();
-            _notices.Clear();
-            return notices;
-        }
+        while (_notices.TryDequeue(out var notice))
+            yield return notice;
     }
-
-    private void Count(EventType type) => _ = type switch
-    {
-        EventType.Ok => _ok++,
-        EventType.Fail => _fail++,
-        EventType.Info => _info++,
-        _ => throw new UnreachableException(),
-    };
 
     private void ForgetOld()
     {
@@ -126,7 +108,6 @@ public sealed class RunMeter(Plan plan, TimeProvider time) : IRunObserver
 
 /// <summary>The state of a run at one moment.</summary>
 /// <param name="Phase">Null before the first phase.</param>
-/// <param name="Elapsed">Time since the start.</param>
 /// <param name="Remaining">Time until the faults end; null in phases without a fixed length.</param>
 /// <param name="OperationsPerSecond">Operations that completed in the last second.</param>
 /// <param name="P50Ns">Median latency in the last second, in nanoseconds; null if nothing completed.</param>

@@ -19,15 +19,20 @@ internal sealed class ValidationProgress(Func<CampaignCase, (string Counts, IEnu
         var cases = running.OrderBy(each => (each.Method != Method.Fuzz, each.Method))
             .Select(each => (Name: NameOf(each), Progress: soFar.IsRetest ? null : progressOf(each))).ToList();
         _ids = [.. _ids.Union(soFar.Findings.Select(finding => finding.Id)).Union(cases.SelectMany(each => each.Progress?.Findings ?? []))];
-        var found = soFar.IsRetest ? Retest.Summarize(soFar.Retests.Where(result => result.Status != RetestStatus.NotTriggered))
-            : _ids is [] ? ""
-            : $"found {Shorten(_ids[^1])}{(_ids.Length > 1 ? $" and {_ids.Length - 1} more" : "")}";
+        var found = soFar.IsRetest ? Retest.Summarize(soFar.Retests.Where(each => each.Status != RetestStatus.NotTriggered)) : Found();
         var time = Clock(elapsed) + (soFar.IsRetest ? "" : $" of {Clock(TimeSpan.FromMinutes(soFar.Plan.BudgetMinutes))}");
         var methods = cases.Select(each => each.Progress is var (counts, _) ? $"{each.Name}: {counts}" : each.Name);
         return ($"{time}  {Join(methods)}", Join(cases.Select(each => each.Name)));
 
         string Join(IEnumerable<string> parts) => string.Join("; ", parts.DefaultIfEmpty("between tests").Prepend(found).Except([""]));
     }
+
+    private string Found() => _ids switch
+    {
+        [] => "",
+        [var only] => $"found {Shorten(only)}",
+        [.., var last] => $"found {Shorten(last)} and {_ids.Length - 1} more",
+    };
 
     private static string NameOf(CampaignCase each) => each switch
     {

@@ -1,7 +1,6 @@
 namespace RaftTorture.Cli.Serving;
 
 /// <summary>Finds the file for a web address. The result is always inside the store, whatever the address contains and wherever links lead.</summary>
-/// <param name="root">The store.</param>
 internal sealed class StoreFiles(string root)
 {
     /// <summary>A longer chain of links is not followed.</summary>

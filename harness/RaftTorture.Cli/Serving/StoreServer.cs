@@ -165,7 +165,7 @@ public sealed class StoreServer : IAsyncDisposable
     private static Task SendAsync(HttpContext http, string file)
     {
         http.Response.Headers.ContentSecurityPolicy = Sandbox;
-        http.Response.ContentType = ContentTypes.Of(file);
+        http.Response.ContentType = MediaTypeOf(file);
         return IsEmpty(file) ? Task.CompletedTask : http.Response.SendFileAsync(file, http.RequestAborted);
     }
 
@@ -199,23 +199,18 @@ public sealed class StoreServer : IAsyncDisposable
             await (content ?? Stream.Null).CopyToAsync(entry, aborted);
     }
 
-    /// <summary>Empty files are not opened: a named pipe looks empty too, and opening it may block for ever.</summary>
-    private static bool IsEmpty(string file) => new FileInfo(file).Length == 0;
-}
-
-/// <summary>The media type of a file in the store: pages are shown as pages, and everything readable as text.</summary>
-/// <remarks>Markdown is for other programs, and is downloaded: <c>report.html</c> beside it has the same content.</remarks>
-internal static class ContentTypes
-{
-    private const string Text = "text/plain; charset=utf-8";
-
-    public static string Of(string file) => Path.GetExtension(file).ToLowerInvariant() switch
+    /// <summary>Pages are shown as pages, and everything readable as text.</summary>
+    /// <remarks>Markdown is for other programs, and is downloaded: <c>report.html</c> beside it has the same content.</remarks>
+    private static string MediaTypeOf(string file) => Path.GetExtension(file).ToLowerInvariant() switch
     {
         ".html" => "text/html; charset=utf-8",
         ".svg" => "image/svg+xml",
         ".png" => "image/png",
         ".json" => "application/json",
-        ".yaml" or ".jsonl" or ".ndjson" or ".edn" or ".log" or ".xml" or ".sarif" or ".sh" or ".txt" => Text,
+        ".yaml" or ".jsonl" or ".ndjson" or ".edn" or ".log" or ".xml" or ".sarif" or ".sh" or ".txt" => "text/plain; charset=utf-8",
         _ => "application/octet-stream",
     };
+
+    /// <summary>Empty files are not opened: a named pipe looks empty too, and opening it may block for ever.</summary>
+    private static bool IsEmpty(string file) => new FileInfo(file).Length == 0;
 }

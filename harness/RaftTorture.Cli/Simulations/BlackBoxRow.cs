@@ -30,19 +30,16 @@ internal sealed class BlackBoxRow(Mutant? mutant)
     {
         output.WriteLine($"| mutant | runs | {Clients} | {Stall} | {Stop} | {Undecided} | first found | bug |");
         output.WriteLine("|---|---|---|---|---|---|---|---|");
-        foreach (var row in rows)
-            output.WriteLine(row.Line());
+        output.WriteLines([.. rows.Select(row => row.Line()), ""]);
         var (correct, mutants) = (rows[0], rows.Skip(1).ToList());
         var found = mutants.Select(row => row.First).OfType<(int Round, string Outcome)>().ToList();
         var alarms = correct._runs.Values.Count(run => IsFinding(run.Outcome));
-        output.WriteLine();
         output.WriteLine(
             $"The first run found {Share([.. found.Where(first => first.Round == 0)])}; all runs found {Share(found)}. "
             + $"Correct nodes had {alarms} false alarms in {correct._runs.Count} runs.");
-        return correct.First is not null ? ExitCode.Invalid
-            : isInterrupted ? ExitCode.Unknown
-            : found.Count < mutants.Count ? ExitCode.Invalid
-            : correct.Count(Undecided) > 0 ? ExitCode.Unknown : ExitCode.Valid;
+        if (correct.First is not null || (!isInterrupted && found.Count < mutants.Count))
+            return ExitCode.Invalid;
+        return isInterrupted || correct.Count(Undecided) > 0 ? ExitCode.Unknown : ExitCode.Valid;
 
         string Share(List<(int Round, string Outcome)> firsts) =>
             $"{firsts.Count} of {mutants.Count} mutants, "

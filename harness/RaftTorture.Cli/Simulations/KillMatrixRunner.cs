@@ -126,7 +126,6 @@ internal sealed record KillRow(Mutant? Mutant, IReadOnlyList<SeedResult> Random,
 }
 
 /// <summary>When to stop.</summary>
-/// <param name="MostSeeds">The maximum number of seeds.</param>
 /// <param name="Enough">A mutant is not run again after this many findings of random runs, or of guided ones.</param>
 /// <param name="Time">No round starts after this time.</param>
 internal sealed record KillLimits(int MostSeeds, int Enough, TimeSpan Time)

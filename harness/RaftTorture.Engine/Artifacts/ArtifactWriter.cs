@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Methods;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Findings;
 using RaftTorture.Reporting.Messages;
 using RaftTorture.Reporting.Page;
-using RaftTorture.Reporting.Replay;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running.Files;
@@ -22,8 +20,7 @@ public static class ArtifactWriter
     public const string ShrunkPlan = "shrunk.yaml";
 
     private const string Report = "report.html";
-    private const UnixFileMode ForAll = UnixFileMode.UserRead | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
-    private const UnixFileMode Executable = ForAll | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+    private const UnixFileMode Executable = (UnixFileMode)0b111_101_101; // rwxr-xr-x
 
     /// <summary>Refuses a directory that the user has chosen for a new run, if one of its files has a name that the run needs.</summary>
     /// <exception cref="PlanException">A name is taken.</exception>
@@ -120,22 +117,9 @@ public static class ArtifactWriter
 
     private static string Render(RunDirectory directory, RunRecord record) => HtmlReport.Render(
         WithSystemName(directory, record),
-        ReplayOf(directory, record),
+        FileErrors.OrNull(() => Traces.ReplayOf(directory, record)), // The rest of the report does not need the traces.
         NodeLogs.Around(directory, record),
         record.ClockStartNs is { } startNs ? RepeatedLine.Find(NodeLogs.Read(directory, record.Plan.Nodes, startNs)) : [],
         directory.ReadResources(),
         [.. RelatedFiles(directory)]);
-
-    /// <summary>Reads the data for the replay; null if there are no usable traces. The rest of the report does not need it.</summary>
-    private static ReplayData? ReplayOf(RunDirectory directory, RunRecord record)
-    {
-        try
-        {
-            return Traces.ReplayOf(directory, record);
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
 }

@@ -1,4 +1,3 @@
-using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Lockstep;
@@ -43,9 +42,9 @@ public static class FindingFiles
 
         // A resumed validation may have found the trigger of a finding, which changes its id.
         var current = distinct.Select(each => FindingMarkdown.PathOf(each.Seen.Id));
-        CampaignOutput.Try(() => folder.DeleteOthers(FindingMarkdown.Folder, current), warn);
+        FileErrors.Try(() => folder.DeleteOthers(FindingMarkdown.Folder, current), warn);
         foreach (var (seen, command) in distinct)
-            CampaignOutput.Try(() => folder.Write(FindingMarkdown.PathOf(seen.Id), Render(seen, command)), warn);
+            FileErrors.Try(() => folder.Write(FindingMarkdown.PathOf(seen.Id), Render(seen, command)), warn);
 
         string Render(Occurrence seen, string command) =>
             FindingMarkdown.Render(seen, system, command, Load(Path.Combine(directory, seen.Directory), seen, record));

@@ -8,6 +8,10 @@ internal static class NodeData
 {
     private const long MaxBytes = 50L << 20;
 
+    /// <summary>A link may lead out of the run directory.</summary>
+    private static readonly EnumerationOptions WithoutLinks =
+        new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+
     /// <summary>
     /// Deletes the directories if their total size is large. Some systems preallocate hundreds of megabytes, and a night of valid runs
     /// would fill the disk.
@@ -31,40 +35,29 @@ internal static class NodeData
     public static void FreeZeros(RunDirectory directory)
     {
         var nodes = Path.Combine(directory.Path, "nodes");
-        var options = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
-        foreach (var file in Directory.Exists(nodes) ? new DirectoryInfo(nodes).GetFiles("*", options) : [])
+        // An empty file may be a device, or a pipe that blocks. After a failure the space stays allocated, which does no other harm.
+        foreach (var file in Directory.Exists(nodes) ? new DirectoryInfo(nodes).GetFiles("*", WithoutLinks) : [])
+            FileErrors.Try(() => FreeZeros(file), warn: _ => { });
+
+        static void FreeZeros(FileInfo file)
         {
-            try
-            {
-                if (file.Length > 0) // Otherwise it may be a device, or a pipe that blocks.
-                    SparseFiles.FreeZeros(file);
-            }
-            catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-            {
-                // The space stays allocated, which does no other harm.
-            }
+            if (file.Length > 0)
+                SparseFiles.FreeZeros(file);
         }
     }
 
-    private static void Delete(string run, long keptBytes, Action<string> warn)
+    private static void Delete(string run, long keptBytes, Action<string> warn) =>
+        FileErrors.Try(() => DeleteAbove(run, keptBytes), why => warn($"the data of the nodes could not be deleted: {why}"));
+
+    private static void DeleteAbove(string run, long keptBytes)
     {
-        // A link may lead out of the run directory.
-        var options = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
-        try
-        {
-            var nodes = new DirectoryInfo(Path.Combine(run, "nodes"));
-            var data = (nodes.Exists ? nodes.GetDirectories() : []).SelectMany(node => node.GetDirectories("data")).ToList();
-            var files = data.Where(each => each.LinkTarget is null)
-                .SelectMany(each => each.GetFiles("*", options)).Where(file => file.Extension != ".ndjson").ToList();
-            if (files.Sum(file => file.Length) is var bytes && bytes <= keptBytes)
-                return;
-            files.ForEach(file => file.Delete());
-            File.WriteAllText(
-                Path.Combine(nodes.FullName, "deleted.txt"), $"{bytes >> 10:N0} KiB of node data were deleted to save space.\n");
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            warn($"the data of the nodes could not be deleted: {failure.Message}");
-        }
+        var nodes = new DirectoryInfo(Path.Combine(run, "nodes"));
+        var data = (nodes.Exists ? nodes.GetDirectories() : []).SelectMany(node => node.GetDirectories("data"));
+        var files = data.Where(each => each.LinkTarget is null)
+            .SelectMany(each => each.GetFiles("*", WithoutLinks)).Where(file => file.Extension != ".ndjson").ToList();
+        if (files.Sum(file => file.Length) is var bytes && bytes <= keptBytes)
+            return;
+        files.ForEach(file => file.Delete());
+        File.WriteAllText(Path.Combine(nodes.FullName, "deleted.txt"), $"{bytes >> 10:N0} KiB of node data were deleted to save space.\n");
     }
 }

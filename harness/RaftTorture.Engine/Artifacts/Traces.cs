@@ -51,9 +51,10 @@ public static class Traces
         TraceLine[] seen = [.. lines];
         if (seen.Length == 0)
             return null;
-        var faults = record.ClockStartNs is { } startNs ? FaultLines.Of(RunSummary.Of(record).Faults, startNs) : [];
-        var violations = record.ClockStartNs is { } zero ? ViolationLines.Of(record.Verdict, zero) : [];
-        return ReplayData.Of([.. seen, .. faults, .. violations], record.ClockStartNs);
+        if (record.ClockStartNs is not { } startNs)
+            return ReplayData.Of(seen);
+        var faults = FaultLines.Of(RunSummary.Of(record).Faults, startNs);
+        return ReplayData.Of([.. seen, .. faults, .. ViolationLines.Of(record.Verdict, startNs)], startNs);
     }
 
     /// <summary>Replaces each trace that has a known secret by a copy without it. The original gets a name that CI leaves out.</summary>
@@ -86,28 +87,25 @@ public static class Traces
         using var lines = BoundedLineReader.ReadWhole(bytes, file).GetEnumerator();
         for (var number = 1; lines.MoveNext(); number++)
         {
-            if (Parse(lines.Current, out var damage) is { } parsed)
-                yield return parsed;
-            else if (number == 1 || lines.MoveNext())
-                throw new JsonException($"{file}, line {number}: {damage!.Message}", damage);
+            TraceLine parsed;
+            try
+            {
+                parsed = Parse(lines.Current);
+            }
+            catch (JsonException damage)
+            {
+                if (number == 1 || lines.MoveNext())
+                    throw new JsonException($"{file}, line {number}: {damage.Message}", damage);
+                yield break;
+            }
+
+            yield return parsed;
         }
     }
 
     /// <summary>Reads a trace without its damaged lines. A power cut can remove data that were not fsynced from the middle of it.</summary>
     private static IEnumerable<TraceLine> WholeLines(string file) =>
-        CutLines(file).Select(line => Parse(line, out _)).OfType<TraceLine>();
+        CutLines(file).Select(line => FileErrors.OrNull(() => Parse(line))).OfType<TraceLine>();
 
-    private static TraceLine? Parse(string line, out JsonException? damage)
-    {
-        damage = null;
-        try
-        {
-            return TraceLine.Parse(Encoding.UTF8.GetBytes(line));
-        }
-        catch (JsonException found)
-        {
-            damage = found;
-            return null;
-        }
-    }
+    private static TraceLine Parse(string line) => TraceLine.Parse(Encoding.UTF8.GetBytes(line));
 }

@@ -7,7 +7,6 @@ namespace RaftTorture.Engine.Campaigns;
 /// <summary>Finds the first version that fails, by a campaign for each version that must be known.</summary>
 /// <param name="versions">Systems in the order of their release.</param>
 /// <param name="play">Plays the campaign of a system, and returns its exit code.</param>
-/// <param name="output">Receives the result.</param>
 public sealed class Bisection(ImmutableArray<string> versions, Func<string, Task<int>> play, TextWriter output)
 {
     /// <summary>The plan for one of its systems. Failures are not repeated, because one is enough.</summary>

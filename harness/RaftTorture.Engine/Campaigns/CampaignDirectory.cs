@@ -16,6 +16,7 @@ public sealed class CampaignDirectory
     internal const string CasesFile = "cases.jsonl";
     internal const string RerunsFile = "reruns.jsonl";
     internal const string StoriesFile = "stories.jsonl";
+    internal const string OrdersFile = "calibration.json";
 
     private const string IdentityFile = "campaign.json";
     private const string Latest = "latest";
@@ -23,7 +24,7 @@ public sealed class CampaignDirectory
     private const string TimeFormat = "yyyyMMdd'T'HHmmss.fff'Z'";
 
     private static readonly string[] OwnNames =
-        [IdentityFile, LockFile, CasesFile, RerunsFile, StoriesFile, "calibration.json", .. CampaignFiles.Names];
+        [IdentityFile, LockFile, CasesFile, RerunsFile, StoriesFile, OrdersFile, .. CampaignFiles.Names];
 
     /// <summary>The content of its identity file if an earlier version wrote that; otherwise null.</summary>
     private readonly JsonObject? _older;
@@ -52,9 +53,6 @@ public sealed class CampaignDirectory
 
     /// <summary>Opens the newest campaign with this identity if it is incomplete, or else creates a new one.</summary>
     /// <remarks>The link <c>latest</c> beside it then leads to it. A retest never resumes, because it asks about today's build.</remarks>
-    /// <param name="store">The root of the store.</param>
-    /// <param name="name">The name of the campaign.</param>
-    /// <param name="identity">The identity of the campaign to run.</param>
     /// <param name="notice">Receives a line if that campaign is not resumed because its system has changed.</param>
     public static CampaignDirectory InStore(
         string store, string name, CampaignIdentity identity, DateTimeOffset now, Action<string>? notice = null)
@@ -200,17 +198,7 @@ public sealed class CampaignDirectory
     private static string Part(Shard shard) => shard == Shard.Whole ? "" : $"-{shard.Index}-of-{shard.Count}";
 
     /// <returns>Null also if a file of another program has the name of the identity.</returns>
-    private static CampaignDirectory? TryLoad(string path)
-    {
-        try
-        {
-            return Load(path);
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
+    private static CampaignDirectory? TryLoad(string path) => FileErrors.OrNull(() => Load(path));
 
     private static CampaignDirectory? Load(string path)
     {

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.Json.Serialization;
 using RaftTorture.Campaigns;
 using RaftTorture.Running.Files;
 
@@ -8,7 +7,6 @@ namespace RaftTorture.Engine.Campaigns;
 
 /// <summary>The content of <c>campaign.json</c>: what a campaign began with, and must keep when it resumes.</summary>
 /// <param name="Program">Identifies the build of the harness, because another one may simulate a seed differently.</param>
-/// <param name="Shard">The shard that this directory holds.</param>
 public sealed record CampaignIdentity(CampaignPlan Plan, string Program, Shard Shard)
 {
     internal const int CurrentVersion = 2;
@@ -17,11 +15,9 @@ public sealed record CampaignIdentity(CampaignPlan Plan, string Program, Shard S
     public int Version { get; init; } = CurrentVersion;
 
     /// <summary>Hashes of the files that the target files name, then of all that the nodes use; null for the harness's own nodes.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Fingerprint { get; init; }
 
     /// <summary>When the campaign began; null if it is not known.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? Began { get; init; }
 
     internal bool IsOlder => Version < CurrentVersion;

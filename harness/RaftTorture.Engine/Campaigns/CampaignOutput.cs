@@ -36,14 +36,14 @@ public static class CampaignOutput
             : outcome.Findings is not [] || (validation.Coverage.FailedCheck is null && outcome.Cases is not []);
         var history = trend is not null && hasTested ? UpTo(outcome, TrendFile.Add(trend, outcome, warn), directory) : new();
         if (trend is not null && !hasTested && outcome.IsComplete)
-            Try(() => TrendFile.UpdateBadge(trend, outcome.Validity), warn);
+            FileErrors.Try(() => TrendFile.UpdateBadge(trend, outcome.Validity), warn);
         var files = CampaignFiles.Of(outcome, history, test => TryLoad(Path.Combine(directory, test)), commands).ToList();
         var folder = new OutputFolder(directory);
-        Try(() => Directory.CreateDirectory(Path.Combine(directory, CampaignFiles.Stories)), warn);
+        FileErrors.Try(() => Directory.CreateDirectory(Path.Combine(directory, CampaignFiles.Stories)), warn);
         if (validation is not null)
             SaveFindings(new(validation, history, commands), directory, warn);
         foreach (var (name, text) in files)
-            Try(() => folder.Write(name, text), warn);
+            FileErrors.Try(() => folder.Write(name, text), warn);
         return (history, files.Find(file => file.Name == RunExports.Summary).Text);
     }
 
@@ -54,12 +54,13 @@ public static class CampaignOutput
     internal static Trend UpTo(CampaignSummary outcome, Trend trend, string directory)
     {
         var count = 1 + trend.Nights.FindLastIndex(TrendPoint.Of(outcome, now: default).IsOfSameCampaignAs);
+        if (count == 0)
+            return new();
+        var upTo = new Trend { Nights = trend.Nights.GetRange(0, count) };
+        if (trend.Nights.Skip(count).All(later => later.Name != outcome.Plan.Name))
+            return upTo with { Findings = trend.LivesOf(outcome.Plan.Name) };
         var stored = Path.Combine(directory, FindingLives.FileName);
-        var lives = count == 0 ? []
-            : trend.Nights.Skip(count).All(later => later.Name != outcome.Plan.Name) ? trend.LivesOf(outcome.Plan.Name)
-            : File.Exists(stored) ? FindingLives.Parse(File.ReadAllText(stored))
-            : [];
-        return new() { Nights = trend.Nights.GetRange(0, count), Findings = lives };
+        return File.Exists(stored) ? upTo with { Findings = FindingLives.Parse(File.ReadAllText(stored)) } : upTo;
     }
 
     /// <summary>Writes the reproducer and the Markdown of each finding. The commands in the report need these files.</summary>
@@ -67,24 +68,11 @@ public static class CampaignOutput
     {
         var tests = news.Outcome.Findings.ToDictionary(finding => finding.Id, news.Outcome.ReproducerOf);
         foreach (var test in tests.Values)
-            Try(() => new OutputFolder(directory).Write(CampaignFiles.PathOf(test), ReproducerYaml.Write(test)), warn);
+            FileErrors.Try(() => new OutputFolder(directory).Write(CampaignFiles.PathOf(test), ReproducerYaml.Write(test)), warn);
         var findings =
             from each in news.Outcome.Findings
             select (each.Example with { Id = each.Id }, news.StandaloneCommandOf(each, ReproducerYaml.Write(tests[each.Id])));
         FindingFiles.Save(directory, news.Outcome.Plan.Systems[0], findings, warn);
-    }
-
-    /// <summary>Writes a file that the verdict does not depend on, so a failure is only a warning.</summary>
-    public static void Try(Action write, Action<string> warn)
-    {
-        try
-        {
-            write();
-        }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-        {
-            warn(refused.Message);
-        }
     }
 
     /// <summary>Reads a test of a campaign. Returns null if its files are missing or damaged, because they are optional.</summary>

@@ -9,8 +9,6 @@ using RaftTorture.Scenarios.Plans;
 namespace RaftTorture.Engine.Campaigns;
 
 /// <summary>Runs the remaining cases of a campaign within its time budget, then shrinks or repeats the failures.</summary>
-/// <param name="plan">The campaign's plan.</param>
-/// <param name="shard">The shard to run.</param>
 /// <param name="directory">The campaign's directory. Cases that have a result there are skipped.</param>
 /// <param name="runners">Creates the runner of a world.</param>
 /// <param name="report">Receives progress messages, one line each.</param>
@@ -71,9 +69,25 @@ public sealed class CampaignRun(
         return !stop.IsCancellationRequested;
     }
 
+    /// <summary>Turns an unexpected exception into an unknown result, so that one broken case does not end the campaign.</summary>
+    /// <exception cref="PlanException">It is passed on, because it concerns every case.</exception>
+    internal static async Task<(CaseResult? Result, Overload Overload)> TryPlayAsync(
+        ICaseRunner runner, CampaignCase each, CancellationToken interrupt)
+    {
+        try
+        {
+            return await runner.PlayAsync(each, interrupt);
+        }
+        catch (Exception failure) when (failure is not (PlanException or OperationCanceledException))
+        {
+            var sentence = $"the run failed with an error: {failure.Message.ReplaceLineEndings(" ")}";
+            return (new(each.Number, Validity.Unknown) { IsHarnessFailure = true, Sentence = sentence }, Overload.None);
+        }
+    }
+
     /// <summary>One for each world, so that shrinking knows what the runs have shown about the machine.</summary>
     private ICaseRunner RunnerOf(string world) =>
-        _runners.TryGetValue(world, out var runner) ? runner : _runners[world] = new SafeCaseRunner(runners(world));
+        _runners.TryGetValue(world, out var runner) ? runner : _runners[world] = runners(world);
 
     /// <param name="worldsLeft">They share the rest of the time equally.</param>
     private WorldSchedule ScheduleOf(string world, int worldsLeft)
@@ -102,7 +116,7 @@ public sealed class CampaignRun(
         async Task<(CaseResult?, Overload)> RunAsync(CampaignCase each)
         {
             using var end = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
-            var playing = runner.PlayAsync(each, end.Token);
+            var playing = TryPlayAsync(runner, each, end.Token);
             while (!playing.IsCompleted && await Task.WhenAny(playing, Task.Delay(PollInterval, CancellationToken.None)) != playing)
             {
                 if (schedule.MustEnd(each))
@@ -161,10 +175,12 @@ public sealed class CampaignRun(
 internal sealed class WorldSchedule(CampaignPlan plan, string world, CampaignCase[] cases, Func<TimeSpan> timeLeft, Action<string> report)
     : ICaseSchedule
 {
+    /// <summary>With fewer results the variance of the durations is unknown.</summary>
+    private const int MinForEstimate = 5;
+
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(5);
 
-    private readonly CampaignProgress _progress =
-        new(world, cases.Length, cases.Where(each => plan.IsControl(each.System)).Select(each => each.Number).ToHashSet());
+    private readonly List<(CampaignCase Case, CaseResult Result)> _played = [];
 
     private readonly Stopwatch _sinceReport = Stopwatch.StartNew();
     private int _taken, _limit = 1;
@@ -179,14 +195,45 @@ internal sealed class WorldSchedule(CampaignPlan plan, string world, CampaignCas
 
     public CaseResult Add(CampaignCase each, CaseResult result)
     {
-        _progress.Add(result);
+        _played.Add((each, result));
         if (_sinceReport.Elapsed >= ReportInterval)
         {
             _sinceReport.Restart();
-            report(_progress.Words(timeLeft(), _limit));
+            report($"{world}: {_played.Count} of {cases.Length} runs, {Counts()}; {Estimate(timeLeft().TotalSeconds)}");
         }
 
         return result;
+    }
+
+    private static string Words(double seconds) => seconds < 100 ? $"{seconds:0} s" : $"{seconds / 60:0} min";
+
+    /// <summary>The invalid runs of controls are expected, and do not count.</summary>
+    private string Counts()
+    {
+        var invalid = _played.Count(each => each.Result.Validity == Validity.Invalid && !plan.IsControl(each.Case.System));
+        var unknown = _played.Count(each => each.Result is { Validity: Validity.Unknown, IsHarnessFailure: false });
+        var failures = _played.Count(each => each.Result.IsHarnessFailure);
+        return $"{invalid} invalid, {unknown} unknown{(failures > 0 ? $", {failures} harness failures" : "")}";
+    }
+
+    /// <summary>
+    /// Gives the remaining time as two standard deviations around the expected sum of the remaining durations. The deviation includes the
+    /// uncertainty of the mean itself.
+    /// </summary>
+    private string Estimate(double secondsLeft)
+    {
+        var left = cases.Length - _played.Count;
+        if (left == 0)
+            return "all done";
+        if (_played.Count < MinForEstimate)
+            return "remaining time not known yet";
+        var mean = _played.Average(each => each.Result.Seconds);
+        var deviation = Math.Sqrt(_played.Average(each => Math.Pow(each.Result.Seconds - mean, 2)));
+        var margin = 2 * deviation * Math.Sqrt(left + ((double)left * left / _played.Count));
+        var (least, most) = (Math.Max(0, (left * mean) - margin) / _limit, ((left * mean) + margin) / _limit);
+        return least > secondsLeft
+            ? $"{Words(secondsLeft)} left, enough for about {Math.Min(left, (int)(secondsLeft * _limit / mean))} more runs"
+            : $"{Words(least)} to {Words(Math.Min(most, secondsLeft))} left";
     }
 }
 
@@ -224,10 +271,23 @@ internal sealed class FailureTriage(
             using var end = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
             if (bug.Case.Method is not null)
                 end.CancelAfter(TimeSpan.FromTicks(Math.Max(0, timeLeft().Ticks))); // A validation keeps its budget.
-            if (await runner.ShrinkAsync(bug, timeLeft() / shares, report, end.Token) is not { } story)
+            if (await TryShrinkAsync(runner, bug, timeLeft() / shares, end.Token) is not { } story)
                 await RerunAsync(runner, bug, reruns, timeLeft, interrupt);
             else if (!interrupt.IsCancellationRequested)
                 stories.Append(story);
+        }
+    }
+
+    private async Task<ShrunkFailure?> TryShrinkAsync(ICaseRunner runner, Finding bug, TimeSpan budget, CancellationToken end)
+    {
+        try
+        {
+            return await runner.ShrinkAsync(bug, budget, report, end);
+        }
+        catch (Exception failure) when (failure is not OperationCanceledException || bug.Case.Method is not null)
+        {
+            report($"{bug.Case} could not be shrunk: {failure.Message.ReplaceLineEndings(" ")}");
+            return null;
         }
     }
 
@@ -237,64 +297,11 @@ internal sealed class FailureTriage(
         runner.Jobs.ForEachAsync(
             Enumerable.Repeat(bug.Case, bug.Case.Method is null ? plan.Reruns : 0).Skip(bug.Reruns.Count)
                 .TakeWhile(_ => timeLeft() > TimeSpan.Zero && !interrupt.IsCancellationRequested),
-            each => runner.PlayAsync(each, interrupt),
+            each => CampaignRun.TryPlayAsync(runner, each, interrupt),
             (_, again) =>
             {
                 if (again is not null)
                     journal.Append(again);
             },
             each => SystemName.Parse(each.System).Name);
-}
-
-/// <summary>Counts the results of one world and estimates the remaining time as a range. There is no estimate before a few runs have ended.</summary>
-/// <param name="world">The world.</param>
-/// <param name="total">The number of cases to run.</param>
-/// <param name="controls">The numbers of cases with a known bug, whose invalid runs are expected.</param>
-internal sealed class CampaignProgress(string world, int total, IReadOnlySet<int> controls)
-{
-    /// <summary>With fewer results the variance is unknown.</summary>
-    private const int Few = 5;
-
-    private int _played;
-    private int _invalid;
-    private int _unknown;
-    private int _harnessFailures;
-    private double _sum;
-    private double _sumOfSquares;
-
-    public void Add(CaseResult result)
-    {
-        _played++;
-        _invalid += result.Validity == Validity.Invalid && !controls.Contains(result.Case) ? 1 : 0;
-        _unknown += result is { Validity: Validity.Unknown, IsHarnessFailure: false } ? 1 : 0;
-        _harnessFailures += result.IsHarnessFailure ? 1 : 0;
-        _sum += result.Seconds;
-        _sumOfSquares += result.Seconds * result.Seconds;
-    }
-
-    /// <param name="budget">The time left for this world.</param>
-    /// <param name="atOnce">The number of cases that run in parallel.</param>
-    public string Words(TimeSpan budget, int atOnce) =>
-        $"{world}: {_played} of {total} runs, {_invalid} invalid, {_unknown} unknown"
-        + $"{(_harnessFailures > 0 ? $", {_harnessFailures} harness failures" : "")}; {End(budget, atOnce)}";
-
-    /// <summary>
-    /// Two standard deviations around the expected sum of the remaining durations. The deviation includes the uncertainty of the mean itself.
-    /// </summary>
-    private string End(TimeSpan budget, int atOnce)
-    {
-        if (_played == total)
-            return "all done";
-        if (_played < Few)
-            return "remaining time not known yet";
-        var (left, mean) = (total - _played, _sum / _played);
-        var deviation = Math.Sqrt(Math.Max(0, (_sumOfSquares / _played) - (mean * mean)));
-        var margin = 2 * deviation * Math.Sqrt(left + ((double)left * left / _played));
-        var (least, most) = (Math.Max(0, (left * mean) - margin) / atOnce, ((left * mean) + margin) / atOnce);
-        return least > budget.TotalSeconds
-            ? $"{Words(budget.TotalSeconds)} left, enough for about {Math.Min(left, (int)(budget.TotalSeconds * atOnce / mean))} more runs"
-            : $"{Words(least)} to {Words(Math.Min(most, budget.TotalSeconds))} left";
-    }
-
-    private static string Words(double seconds) => seconds < 100 ? $"{seconds:0} s" : $"{seconds / 60:0} min";
 }

@@ -29,15 +29,7 @@ internal sealed class CaseFiles(Action<string> warn)
             NodeData.Delete(path, warn);
         if (isExample || hasFailed || result.IsHarnessFailure || result.IsInconclusive)
             return result;
-        try
-        {
-            Directory.Delete(path, recursive: true);
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            warn($"the files of a test could not be deleted: {failure.Message}");
-        }
-
+        FileErrors.Try(() => Directory.Delete(path, recursive: true), why => warn($"the files of a test could not be deleted: {why}"));
         return result with { Directory = null };
     }
 

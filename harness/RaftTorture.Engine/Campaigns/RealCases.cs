@@ -18,7 +18,6 @@ namespace RaftTorture.Engine.Campaigns;
 /// Runs in real time. Each is a <see cref="TestRun"/> in a <c>raft-torture run</c> of its own, so that a crash or leftovers of one run do
 /// not affect the others.
 /// </summary>
-/// <param name="plan">The campaign's plan.</param>
 /// <param name="directory">The campaign's directory. The runs are kept below <c>runs</c>.</param>
 /// <param name="program">The command that starts <c>raft-torture</c>.</param>
 /// <param name="flagsOf">The flags of <c>run</c> that select a system of the plan.</param>

@@ -26,16 +26,15 @@ internal static partial class ReproducerYaml
     public static string Write(Reproducer finding)
     {
         var trigger = finding.Trigger is { IsTested: true } tested && Triggers.ParseId(finding.Id) is null ? tested : null;
-        var classes = trigger?.Classes.Names().Select(name => (YamlNode)name);
-        var needs = finding.Needs ?? (finding is { Rule.RestartsNodes: true, Trigger.IsTested: false }
-            ? finding.NeedsPowerCut ? [RunConditions.Power] : []
-            : null);
+        var needs = finding.Needs;
+        if (finding is { Needs: null, Rule.RestartsNodes: true, Trigger.IsTested: false })
+            needs = finding.NeedsPowerCut ? [RunConditions.Power] : [];
         (string Name, YamlNode? Value)[] fields =
         [
             ("id", Text(finding.Id)),
             ("title", finding.Title is { } title ? Quoted(title) : null),
-            ("trigger", classes is null ? null : new YamlSequenceNode(classes) { Style = SequenceStyle.Flow }),
-            ("needs", needs is null ? null : new YamlSequenceNode(needs.Select(name => (YamlNode)name)) { Style = SequenceStyle.Flow }),
+            ("trigger", Names(trigger?.Classes.Names())),
+            ("needs", Names(needs)),
             ("episodes", List(finding.Episodes)),
             ("steps", List(finding.Steps)),
             ("snapshot-threshold", Text(finding.SnapshotThreshold)),
@@ -53,6 +52,9 @@ internal static partial class ReproducerYaml
             ("failed-on", finding.FailedOn is { } build ? Quoted(build) : null),
         ];
         return Header + YamlFile.TextOf(Mapping(fields));
+
+        static YamlSequenceNode? Names(IEnumerable<string>? names) =>
+            names is null ? null : new(names.Select(name => (YamlNode)name)) { Style = SequenceStyle.Flow };
 
         static YamlSequenceNode? List(IReadOnlyList<string> texts) => texts is [] ? null : new(texts.Select(Quoted));
 
@@ -80,7 +82,7 @@ internal static partial class ReproducerYaml
             WritesBack = fields.Boolean("write-back") is true,
             Title = fields.Text("title"),
             Trigger = TriggerOf(fields, id),
-            Needs = NeedsOf(fields),
+            Needs = fields.Has("needs") ? NeedsOf(fields) : null,
             Rate = RateOf(fields),
             FailedOn = fields.Text("failed-on"),
             IsSaved = true,
@@ -115,10 +117,10 @@ internal static partial class ReproducerYaml
         return Triggers.ParseId(id) is var (_, trigger) ? new(trigger, IsTested: true) : new(classes, IsTested: fields.Has("trigger"));
     }
 
-    private static string[]? NeedsOf(YamlFieldReader fields) => !fields.Has("needs") ? null
-        : fields.Texts("needs").Except(RunConditions.Names).FirstOrDefault() is { } unknown
+    private static string[] NeedsOf(YamlFieldReader fields) =>
+        fields.Texts("needs").Except(RunConditions.Names).FirstOrDefault() is { } unknown
             ? throw fields.Refusal("needs", $"cannot have '{unknown}': choose from {string.Join(", ", RunConditions.Names)}")
-        : [.. fields.Texts("needs")];
+            : [.. fields.Texts("needs")];
 
     private static FailureRate? RateOf(YamlFieldReader fields)
     {
@@ -136,21 +138,26 @@ internal static partial class ReproducerYaml
         var items = fields.List("episodes");
         if (items.Length is 0 or > MaxEpisodes)
             throw fields.Refusal("episodes", $"must list from 1 to {MaxEpisodes} episodes");
-        var episodes = items.Select((item, index) => item is not YamlScalarNode { Value: { } text }
-            ? throw YamlFieldReader.Refusal(file, item, $"an episode needs quotes, as in \"{Episode.Example}\"")
-            : Episode.WhyInvalid(text) is { } why ? throw YamlFieldReader.Refusal(file, item, why)
-            : index > 0 && Episode.Parse(text).Activity.IsFirstStart
-            ? throw YamlFieldReader.Refusal(file, item, $"'{text}' must come first")
-            : text);
+        string[] episodes = [.. items.Select(TextOf)];
         return finding with { Method = Method.Fuzz, Episodes = [.. episodes], SnapshotThreshold = fields.Number("snapshot-threshold") };
+
+        string TextOf(YamlNode item, int index)
+        {
+            if (item is not YamlScalarNode { Value: { } text })
+                throw YamlFieldReader.Refusal(file, item, $"an episode needs quotes, as in \"{Episode.Example}\"");
+            if (Episode.WhyInvalid(text) is { } why)
+                throw YamlFieldReader.Refusal(file, item, why);
+            var isMisplaced = index > 0 && Episode.Parse(text).Activity.IsFirstStart;
+            return isMisplaced ? throw YamlFieldReader.Refusal(file, item, $"'{text}' must come first") : text;
+        }
     }
 
     private static Reproducer WithSteps(Reproducer finding, YamlFieldReader fields)
     {
-        var faults = StepSearch.NumberedFaults(finding.ParseEpisodes()).Count();
-        return !fields.Has("steps") ? finding
-            : fields.Texts("steps") is var steps && steps.Length == faults ? finding with { Steps = steps }
-            : throw fields.Refusal("steps", $"needs an entry for each fault at a numbered step ({faults}): correct it, or leave it out");
+        var (faults, steps) = (StepSearch.NumberedFaults(finding.ParseEpisodes()).Count(), fields.Texts("steps"));
+        return fields.Has("steps") && steps.Length != faults
+            ? throw fields.Refusal("steps", $"needs an entry for each fault at a numbered step ({faults}): correct it, or leave it out")
+            : finding with { Steps = steps };
     }
 
     private static Reproducer WithRule(Reproducer finding, YamlFieldReader fields)

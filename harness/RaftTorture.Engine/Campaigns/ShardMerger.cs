@@ -7,7 +7,6 @@ namespace RaftTorture.Engine.Campaigns;
 /// <summary>Merges the shards of a campaign that ran in several places. The order in which they are given does not matter.</summary>
 public static class ShardMerger
 {
-    /// <param name="paths">Directories of the shards.</param>
     /// <param name="target">The directory of the merged results. Paths to runs become relative to it.</param>
     /// <param name="notice">Receives warnings that do not prevent the merge.</param>
     /// <exception cref="PlanException">The directories are not shards of one campaign.</exception>

@@ -21,15 +21,8 @@ public static class StandaloneFindings
         var occurrences = sweep.Result.Occurrences.ToList();
         FindingFiles.Save(result.Directory.Path, plan.System, occurrences.Select(seen => (seen, seen.Repeat)), warn);
         var findings = occurrences.Select(seen => seen.Reproducer! with { World = plan.World, System = plan.System });
-        try
-        {
-            var lines = findings.Select(each => $"{JsonSerializer.Serialize(each, RunJson.Line)}\n");
-            AtomicFile.Write(Path.Combine(result.Directory.Path, FileName), lines);
-        }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-        {
-            warn(refused.Message);
-        }
+        var lines = findings.Select(each => $"{JsonSerializer.Serialize(each, RunJson.Line)}\n");
+        FileErrors.Try(() => AtomicFile.Write(Path.Combine(result.Directory.Path, FileName), lines), warn);
     }
 
     /// <summary>Reads the latest record of each finding that the store has for the system of a retest.</summary>

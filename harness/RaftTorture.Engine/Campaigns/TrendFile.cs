@@ -152,17 +152,7 @@ public static class TrendFile
         }
     }
 
-    private static JsonObject? ObjectOf(string line)
-    {
-        try
-        {
-            return JsonNode.Parse(line) as JsonObject;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
+    private static JsonObject? ObjectOf(string line) => FileErrors.OrNull(() => JsonNode.Parse(line) as JsonObject);
 
     /// <summary>Keeps two campaigns from replacing the file at once, which would lose one of them.</summary>
     private static FileStream Lock(FileInfo file)

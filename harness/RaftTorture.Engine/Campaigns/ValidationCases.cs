@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Text.Json;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Jobs;
@@ -27,7 +28,6 @@ public sealed class ValidationCases(
 {
     private readonly ConcurrentDictionary<int, RunDirectory> _running = new();
     private readonly CaseFiles _files = new(Console.Error.WriteLine);
-    private readonly Lock _gate = new();
     private SweepOrders _orders = new();
 
     /// <summary>The calibration, which all sweeps use. A resumed validation may be on another machine, so it measures again.</summary>
@@ -43,7 +43,7 @@ public sealed class ValidationCases(
     private bool AreRulesFirst => _profile is { } profile
         && new ClusterAdmission(MachineCapacity.Read(), profile.Cost).LimitFor(isSearch: true, _orders, maxJobs) == 0;
 
-    private string SharedPath => directory.In("calibration.json");
+    private string OrdersPath => directory.In(CampaignDirectory.OrdersFile);
 
     /// <summary>Shrinks the findings of paced runs; null if that is not possible.</summary>
     public ICaseRunner? Shrinker { get; init; }
@@ -57,7 +57,18 @@ public sealed class ValidationCases(
             ? (counts, report.SettledIds)
             : null;
 
-    public void Follow(SweepOrders orders) => Share(() => _orders = orders);
+    public void Follow(SweepOrders orders)
+    {
+        _orders = orders;
+        try
+        {
+            AtomicFile.Write(OrdersPath, JsonSerializer.Serialize(orders, RunJson.Line));
+        }
+        catch (IOException failure) when (FullDisk.IsCause(failure))
+        {
+            // The sweeps keep their last orders, and end by themselves on a full disk.
+        }
+    }
 
     public async Task<(CaseResult? Result, Overload Overload)> PlayAsync(CampaignCase each, CancellationToken interrupt)
     {
@@ -71,8 +82,10 @@ public sealed class ValidationCases(
         while (each is { Method: Method.Operations, Known: null } && AreRulesFirst && !interrupt.IsCancellationRequested)
             await Task.Delay(TrialAdmission.PollInterval, CancellationToken.None);
         var (result, report, path) = await RunAsync(each, build, interrupt);
-        if (report?.Habits is { } learned)
-            Share(() => (_profile, _baselineProfile) = each.IsOnBaseline ? (_profile, learned) : (learned, _baselineProfile));
+        if (report?.Habits is not null && each.IsOnBaseline)
+            _baselineProfile = report.Habits;
+        else if (report?.Habits is not null)
+            _profile = report.Habits;
         result = MethodRun.ForBuild(each, result, IdOf(each)) with { Forecast = forecasting is null ? null : await forecasting };
         if (subject.Build?.HasChanged() is true || subject.Baseline?.Build?.HasChanged() is true)
             result = result with { Tests = [.. result.Tests.Select(test => test with { Build = TestedBuild.Changed })] };
@@ -135,7 +148,7 @@ public sealed class ValidationCases(
     {
         var files = RunDirectory.CreateNext(directory.In("runs"), "forecast");
         var forecast = await ForecastRun.StartAsync(subject, directory.Identity.Plan, files, startAsync, maxJobs, interrupt);
-        Share(() => _profile = MethodRun.ReadReport(files)?.Habits);
+        _profile = MethodRun.ReadReport(files)?.Habits;
         if (!interrupt.IsCancellationRequested)
             Forecasted!(forecast);
         return forecast;
@@ -155,7 +168,7 @@ public sealed class ValidationCases(
             Habits = each.IsOnBaseline ? _baselineProfile : _profile,
             Baseline = older is null ? null : plan.Baseline! with { Version = older },
             IsRetest = plan.IsRetest,
-            SharedCalibration = each.IsSweep ? SharedPath : null,
+            OrdersPath = each.IsSweep ? OrdersPath : null,
             StopsUnlessExpected = stops && plan.Expected is { Findings.Count: > 0 } expected ? expected : null,
         };
     }
@@ -174,22 +187,6 @@ public sealed class ValidationCases(
     {
         while (MethodRun.ReadReport(files)?.Habits is null && !process.IsCompleted)
             await Task.WhenAny(process, Task.Delay(TrialAdmission.PollInterval));
-        Share(() => _profile = MethodRun.ReadReport(files)?.Habits);
-    }
-
-    private void Share(Action change)
-    {
-        lock (_gate)
-        {
-            change();
-            try
-            {
-                new SharedCalibration(_profile is { IsMeasured: true } ? _profile : null) { Orders = _orders }.Write(SharedPath);
-            }
-            catch (IOException failure) when (FullDisk.IsCause(failure))
-            {
-                // The sweeps keep their last orders, and end by themselves on a full disk.
-            }
-        }
+        _profile = MethodRun.ReadReport(files)?.Habits;
     }
 }

@@ -9,8 +9,6 @@ using RaftTorture.Worlds.Netns;
 namespace RaftTorture.Engine.Jobs;
 
 /// <summary>A <c>raft-torture run</c> in a process of its own, and how that ended.</summary>
-/// <param name="Errors">Its standard error.</param>
-/// <param name="Seconds">Its duration.</param>
 public sealed partial record ChildRun(string Errors, double Seconds)
 {
     private const string Setpriv = "/usr/bin/setpriv";

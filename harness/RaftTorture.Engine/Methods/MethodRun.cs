@@ -5,7 +5,6 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Sweeps;
-using RaftTorture.Engine.Verdicts;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Running;
@@ -185,7 +184,7 @@ public sealed class MethodRun
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
         var (sweep, watch) = (Sweep.For(template), Stopwatch.StartNew());
         (sweep.Jobs, sweep.Case, sweep.Profile) = (_request.Jobs, Case, _request.Habits ?? new());
-        sweep.ReadOrders = _request.SharedCalibration is { } path ? () => SharedCalibration.Read(path).Orders : null;
+        sweep.ReadOrders = _request.OrdersPath is { } path ? () => Read<SweepOrders>(path) ?? new() : null;
         (sweep.Changed, sweep.RepeatShare) = (Report, _request.IsRetest ? 1 : Validation.RepeatShare);
         if (_request.Baseline is { } older)
         {
@@ -290,8 +289,8 @@ internal sealed record MethodRequest(CampaignCase Case, int? Jobs)
 
     public bool IsRetest { get; init; }
 
-    /// <summary>The path of the validation's <see cref="Sweeps.SharedCalibration"/>; null unless the case is a sweep.</summary>
-    public string? SharedCalibration { get; init; }
+    /// <summary>The file with the validation's current <see cref="SweepOrders"/>; null unless the case is a sweep.</summary>
+    public string? OrdersPath { get; init; }
 
     /// <summary>Whether it only starts the nodes, for a <see cref="BuildSurvey"/>.</summary>
     public bool IsSurvey { get; init; }

@@ -12,7 +12,6 @@ namespace RaftTorture.Engine.Points;
 /// Finds the crash points of a system. It takes a cluster through startup, load, an election, a snapshot, a restart and a membership
 /// change, and lists the points that the nodes reach in each.
 /// </summary>
-/// <param name="plan">The plan of the cluster.</param>
 /// <param name="cluster">Not yet started. The caller disposes it.</param>
 /// <param name="report">Receives a line for each step.</param>
 internal sealed class PointRecording(Plan plan, ICluster cluster, Action<string> report)

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
-using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Reporting.Exports;
@@ -52,13 +51,6 @@ public sealed class PointSweep
         Name = "",
     };
 
-    /// <summary>The results so far, each with the full path of its run.</summary>
-    internal IEnumerable<PointResult> Results => JsonLines.Read<PointResult>(In(ResultsFile), notice: null)
-        .Select(result => result with { Directory = Path.Combine(In("runs"), result.Directory) });
-
-    /// <summary>Why the tests show nothing about acknowledged writes; null if they do, and before the points are recorded.</summary>
-    internal string? WhyUntested { get; private set; }
-
     /// <summary>Chooses the world if the user names none. It prefers <c>netns</c>, whose power cuts find the most bugs.</summary>
     /// <exception cref="PlanException">The nodes are containers.</exception>
     public static string DefaultWorld(SystemFactory? system) =>
@@ -102,9 +94,11 @@ public sealed class PointSweep
         foreach (var step in options.OnlyLists ? steps : [])
             _output.WriteLine($"{PointFault.WordOf(step.Step)}\n{string.Concat(step.Points.Select(each => $"{each.Count,7}  {each.Point}\n"))}");
         var trials = TrialsOf(steps, _plan);
-        var untested = WhyUntested = WhyNoFsync(steps);
-        if (options.OnlyLists || trials.IsEmpty)
-            return options.OnlyLists && !trials.IsEmpty ? Validity.Valid : End([], 0, untested, options, isInterrupted: false);
+        var untested = WhyNoFsync(steps);
+        if (trials.IsEmpty)
+            return End([], 0, untested, options, isInterrupted: false);
+        if (options.OnlyLists)
+            return Validity.Valid;
 
         var results = ResultsOf(trials, _directory);
         var done = results.Select(result => result.Trigger).ToHashSet();
@@ -183,16 +177,18 @@ public sealed class PointSweep
         var (invalid, unknown) = (results.Count(result => result.Validity == Validity.Invalid), results.Count(result => result.Validity == Validity.Unknown));
         var covered = total == 0 ? 100 : 100 * results.Count / total;
         var isEnough = results.Count == total || (!isInterrupted && results.Count > 0 && covered >= options.MinCoveragePercent);
-        var rest = isInterrupted ? "; interrupted, run the same command again to resume"
-            : results.Count < total ? $"; not all were run: {covered} % covered, {options.MinCoveragePercent} % required "
-                + "by --min-coverage; run the same command again for the rest"
-            : "";
+        const string again = "; run the same command again for the rest";
+        var rest = "";
+        if (isInterrupted)
+            rest = "; interrupted, run the same command again to resume";
+        else if (results.Count < total)
+            rest = $"; not all were run: {covered} % covered, {options.MinCoveragePercent} % required by --min-coverage{again}";
         if (total > 0)
             _output.WriteLine($"\n{results.Count} of {total} crash tests: {invalid} invalid, {unknown} unknown{rest}");
         List<Trial> trials = [.. results.Select(result => result.ToTrial())];
         if (untested is not null)
         {
-            _output.WriteLine($"{VerdictWords.Symbol(Validity.Unknown)} {VerdictWords.Word(Validity.Unknown)}: {untested}");
+            _output.WriteLine($"{VerdictWords.Label(Validity.Unknown)}: {untested}");
             trials.Add(new Trial("points", "recording", Validity.Unknown, "point", untested));
         }
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Text.Json.Serialization;
-using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Verdicts;
@@ -17,16 +16,11 @@ namespace RaftTorture.Engine.Points;
 
 /// <summary>The result of testing one crash point.</summary>
 /// <param name="Trigger">The fault and its point, as a plan writes them.</param>
-/// <param name="Validity">The verdict of the run.</param>
-/// <param name="Sentence">The reason.</param>
-/// <param name="IsReached">Whether a node reached the point.</param>
 /// <param name="Repeat">The command that reproduces the test.</param>
 /// <param name="Directory">The directory of its run, relative to the folder of all runs.</param>
-/// <param name="Seconds">How long it took.</param>
 internal sealed record PointResult(string Trigger, Validity Validity, string Sentence, bool IsReached, string Repeat, string Directory, double Seconds)
 {
     /// <summary>Whether the harness failed, or a node was crashed and the checks could not decide.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsInconclusive { get; init; }
 
     /// <inheritdoc cref="TestRunResult.StoreProblem"/>
@@ -38,7 +32,6 @@ internal sealed record PointResult(string Trigger, Validity Validity, string Sen
 
 /// <summary>Tests crash points, each in its own short run.</summary>
 /// <param name="template">The run from which all tests are derived. Its plan has no faults.</param>
-/// <param name="directory">The folder for the runs.</param>
 internal sealed class PointTrialRunner(TestRun template, string directory)
 {
     /// <summary>Records the crash points of all activities.</summary>
@@ -57,7 +50,7 @@ internal sealed class PointTrialRunner(TestRun template, string directory)
         return steps;
     }
 
-    /// <summary>Tests one crash point. An inconclusive test is repeated once, because it would make a validation unknown.</summary>
+    /// <summary>Tests one crash point. An inconclusive test is repeated once, because it would make the verdict unknown.</summary>
     /// <param name="program">Starts <c>raft-torture</c> for a parallel run; null to run in this process, which is faster.</param>
     /// <param name="interrupt">Ends the run early.</param>
     public async Task<(PointResult Result, Overload Overload)> PlayAsync(

@@ -23,11 +23,10 @@ namespace RaftTorture.Engine.Shrinking;
 /// outcomes of runs, so a second call can resume from the journal.
 /// </remarks>
 /// <param name="failed">An invalid run.</param>
-/// <param name="trials">Runs the candidates.</param>
 /// <param name="report">Receives a line of progress after each run.</param>
 public sealed class RunShrinker(RunRecord failed, ShrinkTrials trials, Action<string> report)
 {
-    public static readonly TimeSpan DefaultBudget = RaftTorture.Campaigns.Validation.MaxShrinkTime;
+    public static readonly TimeSpan DefaultBudget = Validation.MaxShrinkTime;
 
     private const int MeasuredRuns = 10, WantedFailures = 7, MaxRunsPerDecision = 4;
     private const double FirstRepeatSeconds = 15, MaxRepeatSeconds = 60;
@@ -78,10 +77,13 @@ public sealed class RunShrinker(RunRecord failed, ShrinkTrials trials, Action<st
     }
 
     /// <summary>Accepts two failures in four runs, but gives up if the first two have none.</summary>
-    private static bool? FailsOften(bool[] outcomes) =>
-        outcomes is [false, false, ..] || outcomes.Take(MaxRunsPerDecision).Count(hasFailed => !hasFailed) > 2 ? false
-        : outcomes.Take(MaxRunsPerDecision).Count(hasFailed => hasFailed) >= 2 ? true
-        : null;
+    private static bool? FailsOften(bool[] outcomes)
+    {
+        var counted = outcomes.Take(MaxRunsPerDecision).ToList();
+        if (counted is [false, false, ..] || counted.Count(hasFailed => !hasFailed) > 2)
+            return false;
+        return counted.Count(hasFailed => hasFailed) >= 2 ? true : null;
+    }
 
     /// <summary>
     /// Accepts only a candidate that fails every time. A change that merely makes a run cheaper is not worth a lower rate.
@@ -188,7 +190,8 @@ public sealed class RunShrinker(RunRecord failed, ShrinkTrials trials, Action<st
 
     private void Report(string activity, Candidate candidate, Trial trial)
     {
-        var best = _best is null ? "not reproduced yet" : $"{_best.Faults.Length} of {ShrunkRun.Count(_recorded.Faults.Length)} left";
+        var all = English.Count(_recorded.Faults.Length, "fault");
+        var best = _best is null ? "not reproduced yet" : $"{_best.Faults.Length} of {all} left";
         report($"run {trials.Results.Count}, {Math.Max(0, (_budget - _watch.Elapsed).TotalMinutes):0} min left, {best}; "
             + $"{activity} {candidate}: {RateOf(trial)} failed");
     }
@@ -233,21 +236,24 @@ public sealed class RunShrinker(RunRecord failed, ShrinkTrials trials, Action<st
 
         public Candidate Longer() => this with { RepeatSeconds = Math.Max(RepeatSeconds, Math.Min(2 * RepeatSeconds, MaxRepeatSeconds)) };
 
-        public override string ToString() => $"{ShrunkRun.Count(Faults.Length)} {(RepeatSeconds == 0 ? "once" : $"for {RepeatSeconds} s")}"
-            + $"{(WaitFactor < 1 ? ", shorter waits" : "")}, {Clients} clients{(Keys == 1 ? ", one key" : "")}";
+        public override string ToString()
+        {
+            var length = RepeatSeconds == 0 ? "once" : $"for {RepeatSeconds} s";
+            var (waits, keys) = (WaitFactor < 1 ? ", shorter waits" : "", Keys == 1 ? ", one key" : "");
+            return $"{English.Count(Faults.Length, "fault")} {length}{waits}, {Clients} clients{keys}";
+        }
     }
 }
 
 /// <summary>The result of shrinking a real run.</summary>
 /// <param name="Plan">The shrunk plan, which has a scenario.</param>
 /// <param name="Faults">The number of faults in the scenario.</param>
-/// <param name="FaultsBefore">The number of faults in the run.</param>
 /// <param name="Rate">How often new runs of the plan failed in the same way. It has no runs if no time was left for them.</param>
 /// <param name="IsSmallest">False if the search was cut short.</param>
 /// <param name="Failure">The summary of the run's verdict.</param>
 public sealed record ShrunkRun(Plan Plan, int Faults, int FaultsBefore, FailureRate Rate, bool IsSmallest, string Failure)
 {
-    public string Size => $"{Faults} of {Count(FaultsBefore)}";
+    public string Size => $"{Faults} of {English.Count(FaultsBefore, "fault")}";
 
     /// <summary>Whether a run without any fault has failed in the same way. Faults in the plan then only make that more likely.</summary>
     public bool HasFailedWithoutFaults { get; init; }
@@ -262,6 +268,4 @@ public sealed record ShrunkRun(Plan Plan, int Faults, int FaultsBefore, FailureR
         ])
             .Select(line => $"# {string.Concat(line.Select(c => char.IsControl(c) || char.IsSeparator(c) ? ' ' : c))}\n")
             .Append(PlanYaml.WriteShort(Plan)));
-
-    internal static string Count(int faults) => faults == 1 ? "1 fault" : $"{faults} faults";
 }

@@ -22,7 +22,6 @@ public sealed class ShrinkTrials(
 
     /// <summary>Runs each plan in a child process, with its files in the failed run's directory.</summary>
     /// <param name="failed">The run whose failure is looked for.</param>
-    /// <param name="runDirectory">Its directory.</param>
     /// <param name="program">The command that starts <c>raft-torture</c>.</param>
     /// <param name="jobs">Decides how many runs are parallel.</param>
     public ShrinkTrials(RunRecord failed, string runDirectory, string[] program, JobPool jobs)
@@ -90,7 +89,6 @@ public sealed class ShrinkTrials(
 }
 
 /// <summary>One run of a plan.</summary>
-/// <param name="Plan">The plan.</param>
 /// <param name="IsMeasurement">
 /// Whether it measures the failure rate of a result. The runs that selected the plan would overstate it.
 /// </param>
@@ -106,5 +104,4 @@ public sealed record Trial(Plan Plan, bool IsMeasurement)
 /// <summary>One line of the journal.</summary>
 /// <param name="Key">See <see cref="Trial.Key"/>.</param>
 /// <param name="HasFailed">Whether the run showed the failure that is being shrunk.</param>
-/// <param name="Seconds">Its duration.</param>
 public sealed record TrialResult(string Key, bool HasFailed, double Seconds);

@@ -31,7 +31,6 @@ internal static class RunVerdict
 
     private static readonly KeyValuePair<string, string> NodeEnded = new("a node ended", "yes");
 
-    /// <param name="workload">The checker of the workload.</param>
     /// <param name="directory">The run directory, with the traces of the nodes. The nodes must have exited.</param>
     /// <param name="traceFile">The trace that each node must have written; null if only the plan can ask for one.</param>
     /// <param name="custom">The user's further checkers of the history; null for none.</param>
@@ -161,14 +160,22 @@ internal static class RunVerdict
     {
         const string endedEarly = "the run ended early";
         var liveness = run.Parts.FirstOrDefault(part => part.Checker == LivenessVerdict.Name);
-        var common = liveness is null ? endedEarly : !plan.IsPaced && !plan.IsScripted ? "it needs --nemesis paced" : null;
-        var hasCorruption = NemesisCatalog.Kinds(plan).Contains(FaultKind.Corruption);
-        var progress = hasCorruption ? "a node with damaged files need not accept requests"
-            : plan.IsPaced ? "no fault left a healthy majority"
+        var common = (liveness, plan) switch
+        {
+            (null, _) => endedEarly,
+            (_, { IsPaced: false, IsScripted: false }) => "it needs --nemesis paced",
+            _ => null,
+        };
+        var progress = plan.IsPaced
+            ? "no fault left a healthy majority"
             : "a scenario reports it only if a step times out waiting for the cluster";
-        var replicas = liveness?.Validity != Validity.Valid ? "the cluster was not seen to recover"
-            : PlanDefaults.PacedConflicts(plan).FirstOrDefault() is { } conflict ? $"it is not possible with {conflict}"
+        if (NemesisCatalog.Kinds(plan).Contains(FaultKind.Corruption))
+            progress = "a node with damaged files need not accept requests";
+        var replicas = PlanDefaults.PacedConflicts(plan).FirstOrDefault() is { } conflict
+            ? $"it is not possible with {conflict}"
             : "the workload has no keys to compare, and the system reports no digest";
+        if (liveness?.Validity != Validity.Valid)
+            replicas = "the cluster was not seen to recover";
         return
         [
             (AvailabilityVerdict.Name, plan.Availability == 0 ? null : endedEarly),
@@ -176,15 +183,16 @@ internal static class RunVerdict
             (LivenessVerdict.ProgressName, plan.Operation is null ? common ?? progress : null),
             (LivenessVerdict.Name, endedEarly),
             (ReplicaCheck.Name, plan.Operation == OperationTest.SingleNode.Name ? null : common ?? replicas),
-            (StatusVerdict.Name, plan.Traits().SpeaksMaelstrom || !File.Exists(TextFile.Find(directory.Statuses))
-                ? null
-                : run.Parts.Any(part => part.Checker == RunEvidence.Description) ? "a field of the target file cannot be read"
-                : StatusVerdict.WhyNone(directory.ReadChecks() ?? new NodeChecks(), directory.ReadStatuses(), evidence.Receipts)),
+            (StatusVerdict.Name, plan.Traits().SpeaksMaelstrom || !File.Exists(TextFile.Find(directory.Statuses)) ? null : WhyNoStatus()),
             (LogsVerdict.Name, directory.ReadChecks() is { DefaultPatterns: true } ? "no node logged anything" : null),
             (TraceVerdictBuilder.Checker, traceFile is not null || TraceVerdictBuilder.IsAskedFor(plan)
                 ? "nodes keep damaged files, or lose their disks"
                 : null),
         ];
+
+        string? WhyNoStatus() => run.Parts.Any(part => part.Checker == RunEvidence.Description)
+            ? "a field of the target file cannot be read"
+            : StatusVerdict.WhyNone(directory.ReadChecks() ?? new NodeChecks(), directory.ReadStatuses(), evidence.Receipts);
     }
 
     private static Verdict Interrupted(Verdict verdict) => verdict with

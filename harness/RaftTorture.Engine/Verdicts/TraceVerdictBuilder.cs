@@ -54,11 +54,13 @@ public static class TraceVerdictBuilder
 
     private static string Sentence(TraceCheck check)
     {
-        var broken = check.Findings.FirstOrDefault(finding => finding.Validity == Validity.Invalid);
-        var missed = check.Findings.FirstOrDefault(finding => finding.IsMissed);
-        return broken is not null ? $"{broken.Name} is broken: {broken.Why}"
-            : missed is not null ? $"the traces are incomplete: {missed.Why}"
-            : check.Validity == Validity.Unknown ? "the traces have no leader"
-            : $"{check.Findings.Count(finding => finding.Validity == Validity.Valid)} guarantees of Raft hold in the traces of {check.Nodes} nodes ({check.Lines:N0} lines)";
+        if (check.Findings.FirstOrDefault(finding => finding.Validity == Validity.Invalid) is { } broken)
+            return $"{broken.Name} is broken: {broken.Why}";
+        if (check.Findings.FirstOrDefault(finding => finding.IsMissed) is { } missed)
+            return $"the traces are incomplete: {missed.Why}";
+        var held = check.Findings.Count(finding => finding.Validity == Validity.Valid);
+        return check.Validity == Validity.Unknown
+            ? "the traces have no leader"
+            : $"{held} guarantees of Raft hold in the traces of {check.Nodes} nodes ({check.Lines:N0} lines)";
     }
 }

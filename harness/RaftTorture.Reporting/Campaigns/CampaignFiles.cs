@@ -60,12 +60,12 @@ public static class CampaignMarkdown
 {
     public static string Render(CampaignSummary outcome, IReadOnlyList<FindingLife> lives)
     {
-        var text = new StringBuilder()
-            .Append($"{(outcome.Validity == Validity.Valid ? "" : "### ")}{VerdictWords.Symbol(outcome.Validity)} {VerdictWords.Word(outcome.Validity)}: {MarkdownText.Of(outcome.Plan.Name)}")
-            .Append($"{(outcome.Validity == Validity.Valid ? ": " : "\n\n")}{MarkdownText.Of(outcome.Summary)}\n");
+        var title = $"{VerdictWords.Label(outcome.Validity)}: {MarkdownText.Of(outcome.Plan.Name)}";
+        var summary = MarkdownText.Of(outcome.Summary);
         if (outcome.Validity == Validity.Valid)
-            return text.Append(FindingLives.Markdown(lives)).ToString();
-        text.Append('\n')
+            return $"{title}: {summary}\n{FindingLives.Markdown(lives)}";
+
+        var text = new StringBuilder($"### {title}\n\n{summary}\n\n")
             .AppendJoin("", outcome.Reservations.Select(reservation => $"- {MarkdownText.Of(reservation)}\n"))
             .Append("\n| system | runs | valid | invalid | unknown | harness failures | first found |\n|---|---|---|---|---|---|---|\n")
             .AppendJoin("", outcome.Systems.Select(Row))

@@ -1,9 +1,7 @@
-using System.Text.Encodings.Web;
-using System.Text.Json;
-using System.Text.Json.Serialization;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
+using RaftTorture.Reporting.Exports;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Campaigns;
@@ -11,14 +9,6 @@ namespace RaftTorture.Reporting.Campaigns;
 /// <summary><c>results.json</c> of a campaign. It has no durations, so that simulated campaigns compare byte by byte.</summary>
 public static class CampaignJson
 {
-    private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
-    {
-        WriteIndented = true,
-        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        Converters = { new JsonStringEnumConverter(JsonNamingPolicy.KebabCaseLower) },
-    };
-
     /// <param name="news">Supplies the commands of a validation; otherwise null.</param>
     public static string Render(CampaignSummary outcome, ValidationNews? news = null)
     {
@@ -35,7 +25,7 @@ public static class CampaignJson
             validation is { IsRetest: false } ? TotalsOf(validation) : null,
             outcome.Plan.Commit,
             outcome.Plan.Baseline?.Version);
-        return JsonSerializer.Serialize(document, Options) + "\n";
+        return PublishedJson.Write(document) + "\n";
     }
 
     /// <summary>A rule whose scenario failed because of another bug counts as neither passed nor violated.</summary>

@@ -3,6 +3,7 @@ using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Campaigns;
 
@@ -22,7 +23,7 @@ public static class CampaignPage
         var lives = trend.Findings;
         var findings = FindingsSection.Render(outcome, lives);
         (string, string)[] links = [("#findings", "Findings"), ("#tested", "What was tested"), ("#trend", "Trend")];
-        var header = Header(outcome, Changes(FindingsSection.Current(outcome, lives)), trend.Nights);
+        var header = Header(outcome, FindingsSection.Current(outcome, lives), trend.Nights);
         return PageTemplate.Render(
             $"{VerdictWords.Symbol(outcome.Validity)} {outcome.Plan.Name} · campaign",
             links.Skip(findings == Html.Empty ? 1 : 0),
@@ -39,23 +40,15 @@ public static class CampaignPage
             : Html.Of($"<span>{text}</span>");
     }
 
-    private static Html Header(CampaignSummary outcome, string changes, IReadOnlyList<TrendPoint> trend)
+    private static Html Header(CampaignSummary outcome, IEnumerable<FindingLife> lives, IReadOnlyList<TrendPoint> trend)
     {
-        var reservations = Reservations(outcome);
+        const string incomplete = "the campaign is incomplete: unless it is still running, run the same command again to resume";
+        var changes = string.Join(", ", lives.CountBy(life => life.Status).Select(status => $"{status.Value} {status.Key}"));
         var shard = outcome.Shard == Shard.Whole ? "" : $" · shard {outcome.Shard}";
         var time = trend is [.., var last] ? $" · {last.Time}" : "";
-        return PageTemplate.Header($"{outcome.Plan.Name} · campaign{shard}{time}", outcome.Validity, outcome.Summary, Html.Concat(
-        [
-            changes.Length == 0 ? Html.Empty : Html.Of($"<p class=\"moment\">Findings: {changes}.</p>"),
-            reservations.Length == 0 ? Html.Empty : Html.Of($"<ul>{reservations.Select(line => Html.Of($"<li>{line}</li>"))}</ul>"),
-        ]));
+        var details = Stack(
+            Paragraph(changes == "" ? null : $"Findings: {changes}.", "moment"),
+            List("ul", outcome.IsComplete ? outcome.Reservations : outcome.Reservations.Prepend(incomplete)));
+        return PageTemplate.Header($"{outcome.Plan.Name} · campaign{shard}{time}", outcome.Validity, outcome.Summary, details);
     }
-
-    /// <summary>Such as "1 new, 2 ongoing".</summary>
-    private static string Changes(IEnumerable<FindingLife> lives) =>
-        string.Join(", ", lives.CountBy(life => life.Status).Select(status => $"{status.Value} {status.Key}"));
-
-    private static string[] Reservations(CampaignSummary outcome) => outcome.IsComplete
-        ? [.. outcome.Reservations]
-        : ["the campaign is incomplete: unless it is still running, run the same command again to resume", .. outcome.Reservations];
 }

@@ -33,7 +33,7 @@ internal static class EntryText
         if (finding.Expected is { } reason)
             yield return ("expected", reason);
         else if (finding.Baseline is { Basis: var basis })
-            yield return ("baseline", $"{char.ToUpperInvariant(basis[0])}{basis[1..]}.");
+            yield return ("baseline", $"{English.Capitalized(basis)}.");
         foreach (var test in FindingTitle.PassingTests(seen.Trigger))
             yield return ("passes", test);
         if (FindingAssumptions.DescribeExt4(seen.Trigger) is { } ext4)

@@ -1,4 +1,3 @@
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using RaftTorture.Campaigns;
@@ -20,12 +19,8 @@ public static class FindingLives
     /// <summary>The name of the file that <see cref="Json"/> is for.</summary>
     public const string FileName = "findings.json";
 
-    private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
-    {
-        WriteIndented = true,
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        Converters = { new JsonStringEnumConverter(JsonNamingPolicy.KebabCaseLower) },
-    };
+    private static readonly JsonSerializerOptions Options =
+        new(PublishedJson.Options) { DefaultIgnoreCondition = JsonIgnoreCondition.Never };
 
     extension(FindingLife life)
     {
@@ -84,19 +79,15 @@ public static class FindingLives
     {
         const string label = "raft-torture";
         var present = lives.Count(life => life.Stage < FindingTrend.NotTried);
-        var (fresh, back) = (lives.Count(life => life.Stage == FindingTrend.New), lives.Count(life => life.Stage == FindingTrend.Back));
-        var text = present == 0
-            ? "nothing found"
-            : $"{present} found{(fresh > 0 ? $", {fresh} new" : "")}{(back > 0 ? $", {back} back" : "")}";
-        text += lives.Count(life => life.Stage == FindingTrend.NotTried) is > 0 and var untried ? $", {untried} not tried" : "";
+        var found = present == 0 ? "nothing found" : $"{present} found{Also(FindingTrend.New, "new")}{Also(FindingTrend.Back, "back")}";
+        var counts = verdict == Validity.Valid && present > 0 ? $"{present} open" : found + Also(FindingTrend.NotTried, "not tried");
+        var text = verdict is { } known ? $"{VerdictWords.Word(known)}, {counts}" : counts;
         var colour = (verdict ?? (present == 0 ? Validity.Valid : Validity.Invalid)) switch
         {
             Validity.Valid => "#2e7d32",
             Validity.Invalid => "#c62828",
             _ => "#946200",
         };
-        text = verdict is not { } known ? text
-            : $"{VerdictWords.Word(known)}, {(known == Validity.Valid && present > 0 ? $"{present} open" : text)}";
         var (left, right) = (WidthOf(label), WidthOf(text));
         return Html.Of(
             $"""
@@ -108,6 +99,9 @@ public static class FindingLives
             </svg>
 
             """).ToString();
+
+        string Also(FindingTrend stage, string word) =>
+            lives.Count(life => life.Stage == stage) is > 0 and var count ? $", {count} {word}" : "";
     }
 
     private static int WidthOf(string text) => 12 + (text.Length * 7);

@@ -50,11 +50,13 @@ public static class FindingText
     /// <summary>
     /// Returns the command that reproduces a finding. Without a directory, its paths are relative to that of the campaign.
     /// </summary>
-    public static string CommandOf(Finding finding, string? directory = null) =>
-        finding.Shrunk is { } story ? $"raft-torture {Runner(story)} {In(CampaignFiles.ShrunkPlanOf(finding), directory)}"
-        : finding.Directory is { } run ? In($"{run}/{RunExports.Script}", directory)
-        : $"raft-torture shrink {finding.Case.Seed}"
-            + (finding.Case.System == Plan.ReferenceSystem ? "" : $" --mutant {finding.Case.System}");
+    public static string CommandOf(Finding finding, string? directory = null) => finding switch
+    {
+        { Shrunk: { } story } => $"raft-torture {Runner(story)} {In(CampaignFiles.ShrunkPlanOf(finding), directory)}",
+        { Directory: { } run } => In($"{run}/{RunExports.Script}", directory),
+        { Case.System: Plan.ReferenceSystem } => $"raft-torture shrink {finding.Case.Seed}",
+        _ => $"raft-torture shrink {finding.Case.Seed} --mutant {finding.Case.System}",
+    };
 
     private static string Runner(ShrunkFailure story) =>
         story.Rate is null ? "replay" : string.Join(' ', ["run", .. story.Flags.Select(RepeatCommand.Quoted), "--plan"]);

@@ -1,3 +1,4 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Results;
 using RaftTorture.Lockstep;
@@ -21,10 +22,14 @@ internal static class FindingTitle
     /// <param name="otherwise">Says where it was seen, for a failure whose trigger is not tested.</param>
     public static string Of(RunRecord trial, TrialFailure failure, TriggerEvidence? trigger, string otherwise)
     {
-        var circumstances = trigger is not { IsTested: true } ? otherwise
-            : trigger.Classes == TriggerClass.None ? " without any fault"
-            : failure.Crash is { IsAtStart: true } && trigger.Classes.HasFlag(TriggerClass.Restart) ? BeforeFailedRestart(trigger.Classes)
-            : $" after {trigger.Classes.Words()}{WhatPasses(trigger)}";
+        var circumstances = trigger switch
+        {
+            not { IsTested: true } => otherwise,
+            { Classes: TriggerClass.None } => " without any fault",
+            _ when failure.Crash is { IsAtStart: true } && trigger.Classes.HasFlag(TriggerClass.Restart) =>
+                BeforeFailedRestart(trigger.Classes),
+            _ => $" after {trigger.Classes.Words()}{WhatPasses(trigger)}",
+        };
         if (failure.Part is not { } part)
             return LoggedError.Describe(failure.Crash!, circumstances: circumstances).TrimEnd('.');
 
@@ -58,7 +63,7 @@ internal static class FindingTitle
         ViolationClass.StaleRead or ViolationClass.Inversion => "Stale read",
         ViolationClass.AbortedRead => "Write applied although it was reported as failed",
         ViolationClass.Unexplained => "No order of the operations explains the responses",
-        { } kind => Capitalized(ViolationWords.Meaning(kind)),
+        { } kind => English.Capitalized(ViolationWords.Meaning(kind)),
     };
 
     /// <summary>A sentence for each of the nearest tests that pass.</summary>
@@ -76,6 +81,4 @@ internal static class FindingTitle
         trigger.PassingTests.Select(test => test.Without.WeakerWords()).OfType<string>().FirstOrDefault() is { } weaker
             ? $" (the same test passes with {weaker})"
             : "";
-
-    private static string Capitalized(string text) => $"{char.ToUpperInvariant(text[0])}{text[1..]}";
 }

@@ -1,4 +1,3 @@
-using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;

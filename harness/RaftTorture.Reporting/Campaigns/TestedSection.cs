@@ -1,9 +1,9 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Sections;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Campaigns;
 
@@ -14,19 +14,11 @@ internal static class TestedSection
     {
         Load[] loads = [.. outcome.Cases.Select(each => Load.Of(each.Case)).Distinct()];
         var cells = outcome.Cases.ToLookup(each => (each.Case.World, each.Case.System, Load.Of(each.Case)), each => each.Result);
-        return Html.Of(
-            $"""
-            <section id="tested">
-              <h2>What was tested</h2>
-              <dl class="figures">{Figures(outcome).Select(figure => FactsSection.Figure(figure.Value, figure.Name))}</dl>
-              <div class="scroll" tabindex="0" role="region" aria-label="Runs by system, workload and faults"><table class="matrix">
-                <thead><tr><th></th>{loads.Select(Heading)}</tr></thead>
-                <tbody>{outcome.Systems.Select(Row)}</tbody>
-              </table></div>
-              {outcome.Systems.Where(system => !system.IsControl).Select(system => Situations(outcome, system))}
-            </section>
-
-            """);
+        var (heads, rows) = (loads.Select(Heading), outcome.Systems.Select(Row));
+        var matrix = Html.Of($"<table class=\"matrix\"><thead><tr><th></th>{heads}</tr></thead>\n<tbody>{rows}</tbody></table>");
+        var situations = outcome.Systems.Where(system => !system.IsControl).Select(system => Situations(outcome, system));
+        return Section(
+            "tested", "What was tested", Figures(Totals(outcome)), Scrolling("Runs by system, workload and faults", matrix), situations);
 
         Html Row(SystemCount system)
         {
@@ -42,19 +34,14 @@ internal static class TestedSection
             .Select(each => each.Result?.Coverage).OfType<IReadOnlyList<SituationCoverage>>().ToList();
         var tested = TestedSituations.Sum(runs.SelectMany(run => run));
         var isOnly = outcome.Systems.Count(each => !each.IsControl) == 1;
-        return tested.IsEmpty ? Html.Empty : Html.Of(
-            $"""
-            <details class="more"{Html.Trusted(isOnly ? " open" : "")}>
-              <summary>{system.Name} <small>{English.Count(runs.Count, "run")} {tested.Sentence()}</small></summary>
-              {tested.Render()}
-            </details>
-            """);
+        var summary = WithRemark(system.Name, $"{English.Count(runs.Count, "run")} {tested.Sentence()}");
+        return tested.IsEmpty ? Html.Empty : Details("more", summary, tested.Render(), isOpen: isOnly);
     }
 
     private static Html Heading(Load load) => Html.Of($"<th scope=\"col\"><b>{load.Workload}</b>{load.Faults}</th>");
 
     /// <summary>Returns the totals. As in the summary of the campaign, the runs of controls are counted separately.</summary>
-    private static IEnumerable<(string Value, string Name)> Figures(CampaignSummary outcome)
+    private static IEnumerable<(string Value, string Name)> Totals(CampaignSummary outcome)
     {
         var planned = outcome.Cases.Where(each => !outcome.Plan.IsControl(each.Case.System)).ToArray();
         CaseResult[] results = [.. planned.Select(each => each.Result).OfType<CaseResult>()];

@@ -7,11 +7,8 @@ namespace RaftTorture.Reporting.Campaigns;
 /// <summary>An SVG chart of a trend file: a line for each system, a point for each campaign.</summary>
 public static class TrendChart
 {
-    private const int Width = 900;
-    private const int Height = 240;
-    private const int Left = 70;
-    private const int Right = 220;
-    private const int Top = 40;
+    private const int Width = 900, Height = 240;
+    private const int Left = 70, Right = 220, Top = 40;
 
     private static readonly string[] Colours = ["#3578c0", "#d8731f", "#3a9a4b", "#b0437c", "#7a63c4", "#8a6d3b", "#2a9aa8", "#777777"];
 
@@ -32,8 +29,8 @@ public static class TrendChart
 
     private static Html Panel(string title, IReadOnlyList<TrendPoint> points, string[] names, Func<SystemTrendPoint, double?> value, int y)
     {
-        double?[][] lines = [.. names.Select(name => points.Select(point => ValueOf(point, name, value)).ToArray())];
-        var scale = new LinearScale(lines.SelectMany(line => line).Max() ?? 1);
+        double?[][] lines = [.. names.Select(name => points.Select(point => ValueOf(point, name)).ToArray())];
+        var scale = Scale.Linear(lines.SelectMany(line => line).Max() ?? 1);
         var shown = names.Index().Where(name => lines[name.Index].Any(each => each is not null)).Select(name => name.Index).ToArray();
         return Html.Of(
             $"""
@@ -42,11 +39,11 @@ public static class TrendChart
             {points.Index().Where(point => point.Item.Found > 0).Select(point => BadNight(X(point.Index, points.Count), point.Item))}
             <text x="{Left}" y="{Height - 4}">{points[0].At:yyyy-MM-dd}</text><text x="{Width - Right}" y="{Height - 4}" text-anchor="end">{points[^1].At:yyyy-MM-dd}</text>
             {shown.Select((name, row) => Line(lines[name], scale, Colours[name % Colours.Length], names[name], row))}</g>
-            """);
-    }
 
-    private static double? ValueOf(TrendPoint point, string name, Func<SystemTrendPoint, double?> value) =>
-        point.Systems.FirstOrDefault(system => system.Name == name) is { } found ? value(found) : null;
+            """);
+
+        double? ValueOf(TrendPoint point, string name) => point.Systems.Where(each => each.Name == name).Select(value).FirstOrDefault();
+    }
 
     private static Html GridLine(int y, string label) =>
         Html.Of($"""<path d="M{Left} {y}H{Width - Right}" stroke="#8884"/><text x="{Left - 6}" y="{y + 4}" text-anchor="end">{label}</text>""");
@@ -59,7 +56,7 @@ public static class TrendChart
             """);
 
     /// <summary>Draws the line of one system. A campaign without a value leaves a gap.</summary>
-    private static Html Line(double?[] values, LinearScale scale, string colour, string name, int row)
+    private static Html Line(double?[] values, Scale scale, string colour, string name, int row)
     {
         var dots = values.Index()
             .Where(value => value.Item is not null)
@@ -77,5 +74,5 @@ public static class TrendChart
 
     private static int X(int index, int count) => Left + 8 + ((Width - Left - Right - 16) * index / Math.Max(1, count - 1));
 
-    private static int Y(LinearScale scale, double value) => (int)(Height - 20 - (scale.Fraction(value) * (Height - 20 - Top)));
+    private static int Y(Scale scale, double value) => (int)(Height - 20 - (scale.Fraction(value) * (Height - 20 - Top)));
 }

@@ -1,5 +1,6 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Reporting.Markup;
+using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Campaigns;
 
@@ -7,7 +8,6 @@ namespace RaftTorture.Reporting.Campaigns;
 internal static class TrendSection
 {
     /// <param name="trend">In the order of time; the last one is that of the page.</param>
-    /// <param name="lives">Their findings.</param>
     public static Html Render(IReadOnlyList<TrendPoint> trend, IReadOnlyList<FindingLife> lives)
     {
         var content = trend.Count switch
@@ -20,7 +20,7 @@ internal static class TrendSection
             1 => Html.Of($"<p>This is the first campaign of its trend.</p>"),
             _ => Campaigns([.. trend.TakeLast(Trend.DetailedNights)], lives),
         };
-        return Html.Of($"""<section id="trend"><h2>Trend</h2>{content}</section>""");
+        return Section("trend", "Trend", content);
     }
 
     private static Html Campaigns(TrendPoint[] shown, IReadOnlyList<FindingLife> lives)

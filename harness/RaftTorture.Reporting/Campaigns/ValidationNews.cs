@@ -68,7 +68,6 @@ public sealed class ValidationNews(ValidationSummary outcome, Trend trend, Comma
         commands is null ? finding.Example.Repeat : Line("retest", finding.Example.NeedsRoot, [ReproducerOf(finding)]);
 
     /// <summary>Returns commands that need none of the validation's files, because they first write the reproducer.</summary>
-    /// <param name="yaml">The reproducer.</param>
     public string StandaloneCommandOf(Finding finding, string yaml)
     {
         var file = outcome.ReproducerOf(finding).FileName;
@@ -147,10 +146,13 @@ public sealed class ValidationNews(ValidationSummary outcome, Trend trend, Comma
         select Change.About("fixed", life.Signature, known.Title ?? life.What, life.ReplayWords);
 
     /// <summary>A long reason keeps its end, because the cause and the advice follow the list of tests.</summary>
-    private IEnumerable<Change> Reasons() => (outcome.IsComplete ? outcome.Validity == Validity.Unknown ? outcome.Reservations : []
-        : [ValidationText.WhyIncomplete(outcome)]).Select(why => new Change("unknown", Shorten(why)));
-
-    private static string Shorten(string reason) => VisibleText.WithoutMiddle(reason, MaxReasonLength, MaxReasonLength / 2);
+    private IEnumerable<Change> Reasons()
+    {
+        var reasons = outcome.IsComplete ? outcome.Reservations : [ValidationText.WhyIncomplete(outcome)];
+        return outcome is { IsComplete: true, Validity: not Validity.Unknown }
+            ? []
+            : reasons.Select(why => new Change("unknown", VisibleText.WithoutMiddle(why, MaxReasonLength, MaxReasonLength / 2)));
+    }
 }
 
 /// <summary>What the commands in a validation's report need besides its plan.</summary>

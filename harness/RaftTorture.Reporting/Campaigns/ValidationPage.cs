@@ -8,6 +8,7 @@ using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Campaigns;
 
@@ -30,8 +31,7 @@ internal static class ValidationPage
         ];
         var picture = new CoveragePicture(news);
         Html[] entries = [.. outcome.Entries.Select((entry, n) => Entry(n + 1, entry, news, loadTest))];
-        var baselineNote = news.BaselineNote is { } note ? Html.Of($"<p class=\"hint\">{note}</p>") : Html.Empty;
-        var changes = Html.Of($"{news.Changes.Select(change => Changed(change, outcome))}{baselineNote}");
+        var changes = Stack(news.Changes.Select(change => Changed(change, outcome)), Hint(news.BaselineNote));
         var title = $"{VerdictWords.Symbol(validity)} {plan.Systems[0]} · {command}";
         return PageTemplate.Render(title, links: [], PageTemplate.OverviewFiles, Html.Of(
             $"""
@@ -44,10 +44,10 @@ internal static class ValidationPage
             {Section("Next step", Step(EntryText.NextStep(news)))}
             {Section(ValidationText.UnknownHeading, [.. reasons.Select(Line)])}
             {ValidationText.Remarks(outcome, lives).Select(each => Section(each.Heading, [.. each.Lines.Select(Line)]))}
-            {(ValidationText.ToExpect(outcome) is { } yaml ? ToExpect(yaml) : Html.Empty)}
+            {(ValidationText.ToExpect(outcome) is { } yaml ? Fold(ValidationText.ExpectHeading, Command(Lines(yaml))) : Html.Empty)}
             {Section("Tested", [.. ValidationText.Tested(outcome.Coverage).Select(each => Tested(outcome, picture, each))])}
-            {Section(ValidationText.GapsHeading, Gaps(outcome))}
-            {(trend.Count < 2 ? Html.Empty : Fold(Html.Of($"Trend of {trend.Count} validations"), TrendSection.Render(trend, lives)))}
+            {Section(ValidationText.GapsHeading, [.. outcome.Gaps.Select(Gap)])}
+            {(trend.Count < 2 ? Html.Empty : Fold($"Trend of {trend.Count} validations", TrendSection.Render(trend, lives)))}
             </main>
             """));
     }
@@ -57,30 +57,23 @@ internal static class ValidationPage
     public static Html Link(string directory, string text, string file = CampaignPage.FileName, string anchor = "") =>
         Html.Of($"""<a href="{PageTemplate.Address($"{directory}/{file}")}{anchor}">{text}</a>""");
 
-    private static Html Changed(Change change, ValidationSummary outcome) => Html.Of(
-        $"""
-        <p class="change">{Status(change.Status)} {(outcome.Findings.FirstOrDefault(each => each.Id == change.Id) is { } finding
-            ? Html.Of($"<a href=\"#{AnchorOf(finding)}\">{change.Text}</a>")
-            : Html.Of($"{change.Text}"))}</p>
-
-        """);
-
-    private static Html Status(string status) => Html.Of($"<span class=\"status {status.Replace(' ', '-')}\">{status}</span>");
+    private static Html Changed(Change change, ValidationSummary outcome)
+    {
+        var finding = outcome.Findings.FirstOrDefault(each => each.Id == change.Id);
+        var text = finding is null ? Html.Of($"{change.Text}") : Html.Of($"<a href=\"#{AnchorOf(finding)}\">{change.Text}</a>");
+        return Html.Of($"<p class=\"change\">{Status(change.Status)} {text}</p>");
+    }
 
     private static Html Section(string heading, Html[] parts) =>
         parts.Length == 0 ? Html.Empty : Html.Of($"<section><h2>{heading}</h2>\n{parts}</section>\n");
 
-    private static Html Fold(Html summary, Html content, bool isOpen = false) => Html.Of(
-        $"<details class=\"more\"{Html.Trusted(isOpen ? " open" : "")}><summary>{summary}</summary><div>{content}</div></details>\n");
+    private static Html Fold(object summary, Html content, bool isOpen = false) =>
+        Details("more", summary, Html.Of($"<div>{content}</div>"), isOpen);
 
     private static Html Line(string text) => Html.Of($"<p class=\"line\">{text}</p>\n");
 
     private static Html[] Listing(IReadOnlyList<string> lines) =>
-        lines.Count == 0 ? [] : [Html.Of($"<pre class=\"tail\">{lines.Select(line => Html.Of($"{line}\n"))}</pre>")];
-
-    private static Html ToExpect(string[] yaml) => Fold(
-        Html.Of($"{ValidationText.ExpectHeading}"),
-        Html.Of($"<pre class=\"command\"><code>{yaml.Select(line => Html.Of($"{line}\n"))}</code></pre>"));
+        lines.Count == 0 ? [] : [Html.Of($"<pre class=\"tail\">{Lines(lines)}</pre>")];
 
     private static Html Retested(RetestResult result) => Html.Of(
         $"""
@@ -90,18 +83,16 @@ internal static class ValidationPage
 
     private static Html[] Step((string Sentence, string? Command)? step) => step switch
     {
-        (var sentence, { } command) => [Line(sentence), Html.Of($"<pre class=\"command\"><code>{command}</code></pre>")],
+        (var sentence, { } command) => [Line(sentence), Command(command)],
         (var sentence, _) => [Line(sentence)],
         null => [],
     };
 
     private static Html Entry(int number, IReadOnlyList<Finding> entry, ValidationNews news, Func<string, RunRecord?>? loadTest)
     {
-        var symptoms = entry.Count == 1 ? Html.Empty : Html.Of(
-            $"""
-            <p class="hint">These may be the same bug. They share its trigger, symptom or test, or follow from its rule:</p>
-            {entry.Skip(1).Select(finding => RenderFinding(number: null, [finding], news, Timeline(finding, loadTest), Html.Empty))}
-            """);
+        var symptoms = entry.Count == 1 ? Html.Empty : Stack(
+            Hint("These may be the same bug. They share its trigger, symptom or test, or follow from its rule:"),
+            entry.Skip(1).Select(finding => RenderFinding(number: null, [finding], news, Timeline(finding, loadTest), Html.Empty)));
         return RenderFinding(number, entry, news, Timeline(entry[0], loadTest), symptoms);
     }
 
@@ -110,7 +101,7 @@ internal static class ValidationPage
         finding is { Case.Method: Method.Rules or Method.Fuzz, Directory: { } directory }
         && loadTest?.Invoke(directory) is { Moves.IsEmpty: false, Verdict.Validity: Validity.Invalid } test
             ? StorySection.RenderFinding(test, finding.Sentence)
-            : Html.Of($"<ol>{finding.Example.Story.Select(sentence => Html.Of($"<li>{sentence}</li>"))}</ol>");
+            : List("ol", finding.Example.Story);
 
     private static Html RenderFinding(int? number, IReadOnlyList<Finding> entry, ValidationNews news, Html timeline, Html symptoms)
     {
@@ -132,8 +123,8 @@ internal static class ValidationPage
             {timeline}
             {Listing([.. seen.Log.Select(LogPatterns.Quote)])}
             {EntryText.Notes(finding).Select(note => Html.Of($"<p><b>{note.Name}</b> {note.Text}</p>"))}
-            {(seen.Cause.Rule == "" || seen.Guess is not null ? Html.Empty : Html.Of($"<p>The rule: {seen.Cause.Rule}</p>"))}
-            {(finding.Shrunk is { } story ? Html.Of($"<p>Shrunk to {story.Size}{FindingText.Remarks(story)}.</p>") : Html.Empty)}
+            {Paragraph(seen.Cause.Rule == "" || seen.Guess is not null ? null : $"The rule: {seen.Cause.Rule}")}
+            {Paragraph(finding.Shrunk is { } story ? $"Shrunk to {story.Size}{FindingText.Remarks(story)}." : null)}
             <p class="hint">To reproduce it, run this in the folder in which the validation was started:</p>
             <pre class="command"><code>{news.CommandOf(finding)}</code></pre>
             {Step(news.Since(finding))}
@@ -156,16 +147,12 @@ internal static class ValidationPage
         var table = method == Method.Run ? TestedSituations.Sum(outcome.Situations).Render(namesOtherRules: false)
             : picture.Table(method);
         var known = method == Method.Fuzz ? ValidationText.KnownBugs(outcome).Select(Line).ToList() : [];
-        var knownBugs = known is [] ? Html.Empty : Fold(Html.Of($"{ValidationText.KnownBugsHeading}"), Html.Concat(known));
+        var knownBugs = known is [] ? Html.Empty : Fold(ValidationText.KnownBugsHeading, Html.Concat(known));
         return Fold(
             Html.Of($"<b class=\"method\">{method.Word()}</b> {text}"),
             Html.Of($"{knownBugs}{table}<p class=\"moment-links\">{reports}</p>"));
     }
 
-    private static Html[] Gaps(ValidationSummary outcome)
-    {
-        return [.. outcome.Gaps.Select(gap => gap.Names.Count == 0 ? Line(gap.Sentence) : Fold(Html.Of($"{gap.Sentence}"), Names(gap)))];
-
-        static Html Names(CoverageGap gap) => Line(string.Join(", ", gap.Names));
-    }
+    private static Html Gap(CoverageGap gap) =>
+        gap.Names.Count == 0 ? Line(gap.Sentence) : Fold(gap.Sentence, Line(string.Join(", ", gap.Names)));
 }

@@ -59,12 +59,10 @@ public static class ValidationTerminal
         // Repeat the next step, because the details have pushed it off the screen.
         if (entries.Count > 0 && next?.Command is { } command)
             WriteFact(console, "next", command);
-        var interruption = outcome.Trouble is { } trouble ? $"; {trouble}"
-            : !ValidationText.CanResume(outcome) ? "; interrupted"
-            : "; interrupted (run the same command to resume)";
-        console.Write(new Paragraph()
-            .Append($"\n{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}", StyleOf(validity))
-            .Append($"  {outcome.Summary}{(outcome.IsComplete ? "" : interruption)}\n"));
+        var resume = ValidationText.CanResume(outcome) ? " (run the same command to resume)" : "";
+        var interruption = outcome.IsComplete ? "" : $"; {outcome.Trouble ?? $"interrupted{resume}"}";
+        console.WriteLine();
+        console.Write(VerdictLine(validity, outcome.Summary + interruption));
     }
 
     /// <summary>The same as plain text, for the message of a unit test.</summary>
@@ -144,7 +142,7 @@ public static class ValidationTerminal
     {
         var grid = new Grid().AddColumn(new GridColumn().NoWrap().PadLeft(2).PadRight(1)).AddColumn();
         foreach (var (name, text) in rows)
-            grid.AddRow(new Text(name.Any(char.IsLetter) ? name.PadRight(8) : name, new Style(decoration: Decoration.Dim)), Words(text));
+            grid.AddRow(new Text(name.Any(char.IsLetter) ? name.PadRight(8) : name, Dim), Words(text));
         console.Write(grid);
     }
 }

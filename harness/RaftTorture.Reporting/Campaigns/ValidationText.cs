@@ -63,9 +63,12 @@ public static class ValidationText
         if (coverage.SubjectsOf(Method.Points) is [_, ..] points)
             yield return (Method.Points, $"{Passed(points)} crash points passed{Failed(points)}");
 
-        static string ResultOf(SubjectStatus operation) => operation.Validity == Validity.Invalid ? "failed"
-            : operation.Validity == Validity.Unknown ? "not tested"
-            : operation.HasWarning ? "warned" : "passed";
+        static string ResultOf(SubjectStatus operation) => operation.Validity switch
+        {
+            Validity.Invalid => "failed",
+            Validity.Unknown => "not tested",
+            _ => operation.HasWarning ? "warned" : "passed",
+        };
 
         static string Passed(IReadOnlyList<SubjectStatus> items) =>
             $"{items.Count(item => item.Validity == Validity.Valid)} of {items.Count}";
@@ -90,7 +93,7 @@ public static class ValidationText
     public static string Markdown(ValidationNews news)
     {
         var outcome = news.Outcome;
-        var text = new StringBuilder($"### {VerdictWords.Symbol(outcome.Validity)} {VerdictWords.Word(outcome.Validity)}: ")
+        var text = new StringBuilder($"### {VerdictWords.Label(outcome.Validity)}: ")
             .Append($"{MarkdownText.Of(news.Tested)}\n\n{MarkdownText.Of(outcome.Summary)}\n");
         text.AppendJoin("", news.Changes.Select((each, n) => $"{(n == 0 ? "\n" : "")}- **{each.Status}:** {MarkdownText.Of(each.Text)}\n"));
         text.Append(List(outcome.IsRetest ? outcome.Retests.Select(each => each.Sentence) : []));

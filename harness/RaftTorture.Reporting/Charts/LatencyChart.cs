@@ -17,17 +17,17 @@ public static class LatencyChart
     public static Html Render(RunSummary summary, TimeAxis time, string label)
     {
         var latencies = summary.Spans.Select(span => span.LatencyNs).OfType<long>().DefaultIfEmpty(1);
-        var scale = new LogScale(latencies.Min(), latencies.Max());
+        var scale = Scale.Logarithmic(latencies.Min(), latencies.Max());
         var stretches = Stretches(summary);
         var series = Html.Of(
             $"{Drawn.Select(outcome => Cloud(outcome, summary, time, scale))}{Lines.Select(line => QuantileLine(line, stretches, time, scale))}");
-        return Plot.Render(label, time, scale, FaultBands.Render(summary, time), series);
+        return Plot.Render(label, time, scale, summary, series);
     }
 
     /// <summary>The latency quantiles of the ok operations as a sentence.</summary>
     public static string Label(RunSummary summary)
     {
-        var ok = OkLatencies(summary.Spans);
+        var ok = Quantiles.OfOk(summary.Spans);
         return ok.IsEmpty
             ? "No operation was ok."
             : $"Latency of ok operations: p50 {Duration.Of(ok.At(0.5))}, p95 {Duration.Of(ok.At(0.95))}, p99 {Duration.Of(ok.At(0.99))}, max {Duration.Of(ok.At(1))}.";
@@ -37,7 +37,7 @@ public static class LatencyChart
     /// The dots are strokes without length, which round caps make visible. Neighbours are joined to one stroke, so that a million operations are drawn as fast
     /// as a thousand.
     /// </summary>
-    private static Html Cloud(Outcome outcome, RunSummary summary, TimeAxis time, IScale scale)
+    private static Html Cloud(Outcome outcome, RunSummary summary, TimeAxis time, Scale scale)
     {
         var path = new StringBuilder();
         var (fromX, toX, lastY) = (0, 0, -1);
@@ -64,14 +64,15 @@ public static class LatencyChart
     }
 
     /// <summary>Rounds to a grid that is finer than a dot, so that overlapping dots are drawn once.</summary>
-    private static (int X, int Y) Cell(OperationSpan span, TimeAxis time, IScale scale)
+    private static (int X, int Y) Cell(OperationSpan span, TimeAxis time, Scale scale)
     {
         const int rowHeight = 6;
         return (time.X(span.Completion!.TimeNs) / ColumnWidth * ColumnWidth, Plot.Y(scale, span.LatencyNs!.Value) / rowHeight * rowHeight);
     }
 
-    private static Html QuantileLine((double Quantile, string CssClass) line, (long MiddleNs, Quantiles Ok)[] stretches, TimeAxis time, IScale scale) =>
-        Polyline.Render(line.CssClass, stretches.Select(stretch => (time.X(stretch.MiddleNs), Plot.Y(scale, stretch.Ok.At(line.Quantile)))));
+    private static Html QuantileLine(
+        (double Quantile, string CssClass) line, (long MiddleNs, Quantiles Ok)[] stretches, TimeAxis time, Scale scale) =>
+        Plot.Line(line.CssClass, stretches.Select(stretch => (time.X(stretch.MiddleNs), Plot.Y(scale, stretch.Ok.At(line.Quantile)))));
 
     private static (long MiddleNs, Quantiles Ok)[] Stretches(RunSummary summary)
     {
@@ -79,12 +80,9 @@ public static class LatencyChart
         return
         [
             .. buckets.ByCompletion(summary.Spans)
-                .Select(bucket => (MiddleNs: buckets.MiddleNs(bucket.Key), Ok: OkLatencies(bucket)))
+                .Select(bucket => (MiddleNs: buckets.MiddleNs(bucket.Key), Ok: Quantiles.OfOk(bucket)))
                 .Where(stretch => !stretch.Ok.IsEmpty)
                 .OrderBy(stretch => stretch.MiddleNs),
         ];
     }
-
-    private static Quantiles OkLatencies(IEnumerable<OperationSpan> spans) =>
-        new(spans.Where(span => span.Outcome == Outcome.Ok).Select(span => span.LatencyNs!.Value));
 }

@@ -1,15 +1,15 @@
+using RaftTorture.Reporting.Summaries;
+
 namespace RaftTorture.Reporting.Charts;
 
 /// <summary>Quantiles by nearest rank, so that each is the latency of a real operation.</summary>
-public sealed class Quantiles
+public sealed class Quantiles(IEnumerable<long> values)
 {
-    private readonly long[] _sorted;
+    private readonly long[] _sorted = [.. values.Order()];
 
-    public Quantiles(IEnumerable<long> values)
-    {
-        _sorted = [.. values];
-        Array.Sort(_sorted);
-    }
+    /// <summary>Those of the latencies of the operations that were ok.</summary>
+    public static Quantiles OfOk(IEnumerable<OperationSpan> spans) =>
+        new(spans.Where(span => span.Outcome == Outcome.Ok).Select(span => span.LatencyNs!.Value));
 
     public bool IsEmpty => _sorted.Length == 0;
 

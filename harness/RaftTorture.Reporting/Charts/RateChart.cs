@@ -12,9 +12,9 @@ public static class RateChart
     {
         var buckets = TimeBuckets.Over(summary.EndNs);
         var rates = Drawn.ToDictionary(outcome => outcome, outcome => RatesHz(summary, buckets, outcome));
-        var scale = new LinearScale(rates.Values.Max(rate => rate.Max()));
-        var series = Drawn.Select(outcome => Polyline.Render(outcome.ToString().ToLowerInvariant(), Points(rates[outcome], buckets, time, scale)));
-        return Plot.Render(Label(rates), time, scale, FaultBands.Render(summary, time), Html.Concat(series));
+        var scale = Scale.Linear(rates.Values.Max(rate => rate.Max()));
+        var series = Drawn.Select(outcome => Plot.Line($"{outcome}".ToLowerInvariant(), Points(rates[outcome], buckets, time, scale)));
+        return Plot.Render(Label(rates), time, scale, summary, Html.Concat(series));
     }
 
     private static double[] RatesHz(RunSummary summary, TimeBuckets buckets, Outcome outcome)
@@ -23,7 +23,7 @@ public static class RateChart
         return [.. Enumerable.Range(0, buckets.Count).Select(bucket => ended[bucket].Count() / buckets.WidthSeconds)];
     }
 
-    private static IEnumerable<(int, int)> Points(double[] ratesHz, TimeBuckets buckets, TimeAxis time, IScale scale) =>
+    private static IEnumerable<(int, int)> Points(double[] ratesHz, TimeBuckets buckets, TimeAxis time, Scale scale) =>
         ratesHz.Index().Where(rate => buckets.MiddleNs(rate.Index) >= time.StartNs).Select(rate => (time.X(buckets.MiddleNs(rate.Index)), Plot.Y(scale, rate.Item)));
 
     private static string Label(Dictionary<Outcome, double[]> rates) =>

@@ -1,4 +1,5 @@
 using System.Text;
+using RaftTorture.Campaigns;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Nodes;
@@ -24,17 +25,17 @@ public static class ResourceCharts
 
         // The scale has no steps below a quarter.
         var (factor, unit) = most < 1 && resource.Unit == "MiB" ? (1024, "KiB") : (1, resource.Unit);
-        var scale = new LinearScale(most * factor);
+        var scale = Scale.Linear(most * factor);
         var points = samples.Where(sample => resource.Read(sample) is not null)
             .ToLookup(sample => sample.Node, sample => (sample.TimeNs, Y: Plot.Y(scale, resource.Read(sample)!.Value * factor)));
-        var (nodes, title) = (summary.Record.Plan.Nodes, char.ToUpperInvariant(resource.Name[0]) + resource.Name[1..]);
+        var (nodes, title) = (summary.Record.Plan.Nodes, English.Capitalized(resource.Name));
         var lines = nodes.Select((node, n) => Html.Of($"""<path class="line node node{n % Styles}" d="{Line(points[node], time)}"/>"""));
         var label = $"At most {(resource with { Unit = unit }).Format(most * factor)}, on {peak.Node} at {peak.TimeNs / 1e9:0} s.";
         return Html.Of(
             $"""
             <h3>{title} <small>of each node{(unit == "" ? "" : $", {unit}")}</small></h3>
             <p class="legend">{nodes.Select((node, n) => Html.Of($"<span class=\"key node node{n % Styles}\"></span>{node} "))}</p>
-            {Plot.Render($"{title} over time. {label}", time, scale, FaultBands.Render(summary, time), Html.Concat(lines))}
+            {Plot.Render($"{title} over time. {label}", time, scale, summary, Html.Concat(lines))}
             <p>{label}</p>
 
             """);

@@ -1,4 +1,5 @@
 using System.Text;
+using RaftTorture.Campaigns;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Plans;
@@ -15,9 +16,9 @@ public static class TermChart
         var leaders = summary.Record.Leaders;
         if (leaders.IsEmpty)
             return Html.Empty; // The label says so.
-        var scale = new LinearScale(leaders.Max(leader => leader.Term));
+        var scale = Scale.Linear(leaders.Max(leader => leader.Term));
         var line = Html.Of($"""<path class="line term" d="{Steps(summary, time, scale)}"/>""");
-        return Plot.Render(Label(summary), time, scale, FaultBands.Render(summary, time), line);
+        return Plot.Render(Label(summary), time, scale, summary, line);
     }
 
     /// <summary>The elections as a sentence. A term without a known leader counts too, because a node campaigned in it.</summary>
@@ -29,11 +30,11 @@ public static class TermChart
         var elections = leaders[^1].Term - leaders[0].Term;
         var perMinute = elections / Math.Max(1e-9, (double)(summary.EndNs - leaders[0].TimeNs) / NsPerMinute);
         var changes = summary.LeaderChanges == 1 ? "once" : $"{summary.LeaderChanges} times";
-        return $"Terms {leaders[0].Term} to {leaders[^1].Term}: {(elections == 1 ? "1 election" : $"{elections} elections")} after the first leader, "
+        return $"Terms {leaders[0].Term} to {leaders[^1].Term}: {English.Count(elections, "election")} after the first leader, "
             + $"{perMinute:0.#} per minute on average, at most {MostInAMinute(leaders)} in one minute. The leader changed {changes}.";
     }
 
-    private static string Steps(RunSummary summary, TimeAxis time, IScale scale)
+    private static string Steps(RunSummary summary, TimeAxis time, Scale scale)
     {
         var leaders = summary.Record.Leaders;
         var path = new StringBuilder($"M{time.X(leaders[0].TimeNs)} {Plot.Y(scale, leaders[0].Term)}");

@@ -5,7 +5,6 @@ namespace RaftTorture.Reporting.Charts;
 
 /// <summary>The horizontal axis of all charts in a report, in nanoseconds since the start of the run.</summary>
 /// <param name="StartNs">The left end. Nothing before it is drawn.</param>
-/// <param name="EndNs">The right end.</param>
 public sealed record TimeAxis(long StartNs, long EndNs)
 {
     /// <summary>The width of the drawing in its own units. The browser stretches it to the page.</summary>
@@ -23,8 +22,7 @@ public sealed record TimeAxis(long StartNs, long EndNs)
         Html.Of($"""<span style="left:{100 * Fraction(second * NsPerSecond):0.##}%">{second}<i> s</i></span>""")));
 
     /// <summary>The vertical lines behind a chart.</summary>
-    public Html Grid() => Html.Concat(Ticks().Select(second =>
-        Html.Of($"""<path class="grid" d="M{X(second * NsPerSecond)} 0V{Plot.Height}"/>""")));
+    public Html Grid() => Html.Concat(Ticks().Select(second => Plot.Mark("grid", X(second * NsPerSecond))));
 
     private IEnumerable<long> Ticks()
     {
@@ -36,7 +34,6 @@ public sealed record TimeAxis(long StartNs, long EndNs)
 
 /// <summary>Divides a run into about a hundred intervals of equal length, each at least a second long.</summary>
 /// <param name="WidthNs">The length of an interval in nanoseconds.</param>
-/// <param name="Count">The number of intervals.</param>
 public sealed record TimeBuckets(long WidthNs, int Count)
 {
     private const double NsPerSecond = 1e9;

@@ -24,16 +24,15 @@ public static class RunExports
     public static IEnumerable<(string Name, IEnumerable<string> Text)> Of(RunRecord record)
     {
         var trials = RunTestCases.Of(record);
-        return
-        [
-            ("history.edn", HistoryEdn.Lines(record.History).Select(line => $"{line}\n")),
-            .. ElleHistory.Lines(record.History) is { } lines ? [("elle.edn", lines.Select(line => $"{line}\n"))] : Array.Empty<(string, IEnumerable<string>)>(),
-            ("results.edn", [ResultsEdn.Render(record.Verdict)]),
-            ("junit.xml", [JUnitXml.Render(record.Plan.Name, trials, [new("seed", $"{record.Plan.Seed}"), .. record.Environment])]),
-            ("results.sarif", [SarifLog.Render(trials, [record.Plan.System])]),
-            (Summary, [RunMarkdown.Render(record)]),
-            (Script, [RepeatScript.Render(record)]),
-        ];
+        var seed = KeyValuePair.Create("seed", $"{record.Plan.Seed}");
+        yield return ("history.edn", HistoryEdn.Lines(record.History).Select(line => $"{line}\n"));
+        if (ElleHistory.Lines(record.History) is { } lines)
+            yield return ("elle.edn", lines.Select(line => $"{line}\n"));
+        yield return ("results.edn", [ResultsEdn.Render(record.Verdict)]);
+        yield return ("junit.xml", [JUnitXml.Render(record.Plan.Name, trials, record.Environment.Prepend(seed))]);
+        yield return ("results.sarif", [SarifLog.Render(trials, [record.Plan.System])]);
+        yield return (Summary, [RunMarkdown.Render(record)]);
+        yield return (Script, [RepeatScript.Render(record)]);
     }
 }
 
@@ -49,7 +48,7 @@ public static class RunMarkdown
             ? ""
             : $"{total.Total:N0} operations: {total.Ok:N0} ok, {total.Fail:N0} fail, {total.Info:N0} info. ";
         return $"""
-            ### {Words(verdict.Validity)}: {MarkdownText.Of(plan.Name)}, seed {plan.Seed}
+            ### {VerdictWords.Label(verdict.Validity)}: {MarkdownText.Of(plan.Name)}, seed {plan.Seed}
 
             {MarkdownText.Of(moment is null ? $"{headline}" : $"{headline}. {moment}")}{Details(record)}
 
@@ -77,10 +76,8 @@ public static class RunMarkdown
     }
 
     private static string Row(Verdict part, Verdict whole) =>
-        $"| {MarkdownText.Of(part.Checker)} | {Words(part.Validity)} "
+        $"| {MarkdownText.Of(part.Checker)} | {VerdictWords.Label(part.Validity)} "
         + $"| {(Headline.Repeats(part, whole) ? "see above" : MarkdownText.Of(Headline.WithErrorLine(part)))} |";
-
-    private static string Words(Validity validity) => $"{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}";
 }
 
 /// <summary><c>repro.sh</c>: repeats the run.</summary>

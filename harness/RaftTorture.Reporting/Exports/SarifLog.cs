@@ -1,8 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Encodings.Web;
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Results;
 using RaftTorture.Reporting.Markup;
@@ -17,47 +14,30 @@ public static class SarifLog
 {
     private const string Schema = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json";
 
-    private static readonly JsonSerializerOptions Options = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
-    public static string Render(IEnumerable<Trial> trials) => Render(trials, []);
-
-    /// <param name="trials">The results.</param>
     /// <param name="systems">What was tested, as after <c>--system</c>. If that is one target file, all alerts point to it.</param>
     public static string Render(IEnumerable<Trial> trials, IEnumerable<string> systems)
     {
         var target = FindTargetFile(systems);
         Trial[] told = [.. trials.Where(trial => trial.IsProblem).Select(trial => WithStablePath(trial, target))];
         string[] rules = [.. told.Select(RuleOf).Distinct().Order(StringComparer.Ordinal)];
-        var log = new JsonObject
+        var run = new
         {
-            ["$schema"] = Schema,
-            ["version"] = "2.1.0",
-            ["runs"] = new JsonArray(new JsonObject
-            {
-                ["tool"] = new JsonObject
-                {
-                    ["driver"] = new JsonObject { ["name"] = "raft-torture", ["rules"] = ArrayOf(rules, Rule) },
-                },
-                ["results"] = ArrayOf(told, trial => ResultOf(trial, Array.IndexOf(rules, RuleOf(trial)))),
-            }),
+            Tool = new { Driver = new { Name = "raft-torture", Rules = rules.Select(Rule) } },
+            Results = told.Select(trial => ResultOf(trial, Array.IndexOf(rules, RuleOf(trial)))),
         };
-        return log.ToJsonString(Options) + "\n";
+        var log = new Dictionary<string, object> { ["$schema"] = Schema, ["version"] = "2.1.0", ["runs"] = new[] { run } };
+        return PublishedJson.Write(log) + "\n";
     }
 
-    private static JsonObject Rule(string id)
+    private static object Rule(string id)
     {
         var meaning = Enum.GetValues<ViolationClass>().Where(kind => ViolationWords.IdOf(kind) == id)
             .Select(ViolationWords.Meaning).FirstOrDefault($"the check '{id}' did not pass");
-        return new JsonObject
-        {
-            ["id"] = id,
-            ["shortDescription"] = Text(meaning),
-            ["fullDescription"] = Text(meaning),
-            ["help"] = Text($"{meaning}. report.html and summary.md, beside results.sarif, have the report and the command to repeat it."),
-        };
+        var help = $"{meaning}. report.html and summary.md, beside results.sarif, have the report and the command to repeat it.";
+        return new { id, ShortDescription = Text(meaning), FullDescription = Text(meaning), Help = Text(help) };
     }
 
-    private static JsonObject Text(string text) => new() { ["text"] = text };
+    private static object Text(string text) => new { text };
 
     /// <summary>Makes one alert of all findings with the same kind and check, whatever their seed and key.</summary>
     private static string FingerprintOf(Trial trial) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{RuleOf(trial)} {trial.Name}"))[..8]) + ":1";
@@ -88,22 +68,21 @@ public static class SarifLog
         return trial with { File = target ?? "results.json", Line = 1, Message = $"{trial.Message} (see {evidence})" };
     }
 
-    private static JsonObject ResultOf(Trial trial, int rule) => new()
+    private static object ResultOf(Trial trial, int rule)
     {
-        ["ruleId"] = RuleOf(trial),
-        ["ruleIndex"] = rule,
-        ["level"] = trial.Validity == Validity.Invalid ? "error" : "warning",
-        ["message"] = Text(VisibleText.Of($"{trial.Group}, {trial.Name}: {trial.Message}")),
-        ["partialFingerprints"] = new JsonObject { ["primaryLocationLineHash"] = FingerprintOf(trial) },
-        ["locations"] = new JsonArray(new JsonObject
+        var place = new
         {
-            ["physicalLocation"] = new JsonObject
-            {
-                ["artifactLocation"] = new JsonObject { ["uri"] = string.Join('/', trial.File.Split('/').Select(Uri.EscapeDataString)) },
-                ["region"] = new JsonObject { ["startLine"] = trial.Line, ["startColumn"] = 1, ["endLine"] = trial.Line, ["endColumn"] = 2 },
-            },
-        }),
-    };
-
-    private static JsonArray ArrayOf<T>(IEnumerable<T> items, Func<T, JsonNode> node) => new([.. items.Select(node)]);
+            ArtifactLocation = new { Uri = string.Join('/', trial.File.Split('/').Select(Uri.EscapeDataString)) },
+            Region = new { StartLine = trial.Line, StartColumn = 1, EndLine = trial.Line, EndColumn = 2 },
+        };
+        return new
+        {
+            RuleId = RuleOf(trial),
+            RuleIndex = rule,
+            Level = trial.Validity == Validity.Invalid ? "error" : "warning",
+            Message = Text(VisibleText.Of($"{trial.Group}, {trial.Name}: {trial.Message}")),
+            PartialFingerprints = new { PrimaryLocationLineHash = FingerprintOf(trial) },
+            Locations = new[] { new { PhysicalLocation = place } },
+        };
+    }
 }

@@ -5,7 +5,6 @@ namespace RaftTorture.Reporting.Exports;
 /// <summary>A test case for CI servers and code scanners: a checker of a run, or a system or bug of a campaign.</summary>
 /// <param name="Group">The run or campaign.</param>
 /// <param name="Name">Unique in the group.</param>
-/// <param name="Validity">The result.</param>
 /// <param name="Rule">A stable id of the violation, such as <c>stale-read</c>; the name of the checker if there is no violation.</param>
 /// <param name="Message">One sentence.</param>
 public sealed record Trial(string Group, string Name, Validity Validity, string Rule, string Message)

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Results;
 using RaftTorture.Lockstep;

@@ -52,13 +52,16 @@ internal static class FindingAssumptions
             yield return ("State", "Other tests had run on the same cluster before. The command below repeats those that may be needed.");
     }
 
-    private static string Promise(Violation violation, RunRecord test) =>
-        SecondApply.IsShownBy(violation, test) ? "A write takes effect at most once, if the client sends it once."
-        : violation.Class == ViolationClass.AbortedRead ? "A write that is reported as failed takes no effect."
-        : violation.RulesOut is { } level ? $"Transactions are isolated. This history rules out {level}."
-        : StaleReadPromise.HasSettledReads(test.History) ? "Reads may be stale, but a healthy cluster comes to return the latest writes."
-        : "Operations are linearizable: each takes effect at one moment between its request and its response. So a read sees every write "
-            + "that was acknowledged before it began.";
+    private static string Promise(Violation violation, RunRecord test) => violation switch
+    {
+        _ when SecondApply.IsShownBy(violation, test) => "A write takes effect at most once, if the client sends it once.",
+        { Class: ViolationClass.AbortedRead } => "A write that is reported as failed takes no effect.",
+        { RulesOut: { } level } => $"Transactions are isolated. This history rules out {level}.",
+        _ when StaleReadPromise.HasSettledReads(test.History) =>
+            "Reads may be stale, but a healthy cluster comes to return the latest writes.",
+        _ => "Operations are linearizable: each takes effect at one moment between its request and its response. So a read sees every "
+            + "write that was acknowledged before it began.",
+    };
 
     private static IEnumerable<string> Disk(Occurrence seen, FailedTest test)
     {

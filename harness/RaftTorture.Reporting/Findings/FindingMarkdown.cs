@@ -1,5 +1,4 @@
 using System.Text;
-using RaftTorture.Campaigns;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
@@ -97,7 +96,7 @@ internal sealed class FindingMarkdown
         var commands = environment.Where(entry => entry.Key.StartsWith(RunRecord.CommandOf, StringComparison.Ordinal))
             .SelectMany(entry => entry.Value.Split('\n').Prepend($"# {entry.Key[RunRecord.CommandOf.Length..]}")).ToList();
         if (commands is not [])
-            Details("The nodes' command lines", Block("sh", commands));
+            Paragraph($"<details><summary>The nodes' command lines</summary>\n\n{Block("sh", commands)}\n</details>");
     }
 
     private void AddEvidence(FailedTest test)
@@ -125,19 +124,19 @@ internal sealed class FindingMarkdown
     }
 
     /// <summary>Adds a section with a code block for each node that has lines.</summary>
-    private void Listings(string heading, IEnumerable<(string Node, IReadOnlyList<string> Lines)> all, string introduction = "") =>
-        Section(heading, all.Where(each => each.Lines is not []).Take(_limit.Lines).Select((each, n) =>
-            (n == 0 && introduction != "" ? $"{introduction}\n\n" : n == 0 ? "" : "\n")
-            + (each.Node == "" ? "" : $"{Safe(each.Node)}:\n\n")
-            + Block("", each.Lines).TrimEnd()));
+    private void Listings(string heading, IEnumerable<(string Node, IReadOnlyList<string> Lines)> all, string introduction = "")
+    {
+        var blocks = all.Where(each => each.Lines is not []).Take(_limit.Lines)
+            .Select(each => (each.Node == "" ? "" : $"{Safe(each.Node)}:\n\n") + Block("", each.Lines).TrimEnd()).ToList();
+        if (blocks is not [])
+            Section(heading, [string.Join("\n\n", introduction == "" ? blocks : blocks.Prepend(introduction))]);
+    }
 
     private void Section(string heading, IEnumerable<string> lines)
     {
         if (lines.ToList() is [_, ..] all)
             Paragraph($"## {heading}\n\n{string.Join('\n', all)}");
     }
-
-    private void Details(string summary, string content) => Paragraph($"<details><summary>{summary}</summary>\n\n{content}\n</details>");
 
     private void Paragraph(string text) => _text.Append($"\n{text}\n");
 }

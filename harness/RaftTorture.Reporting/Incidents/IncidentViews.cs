@@ -1,3 +1,4 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
@@ -6,6 +7,7 @@ using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using Spectre.Console;
+using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Incidents;
 
@@ -21,7 +23,7 @@ internal static class IncidentViews
         <div class="incident">
           <div>
             <h2>What happened <small>{(Situation(incident) is { } situation ? $"in {situation}" : "")}</small></h2>
-            <ol>{incident.Story.Select(sentence => Html.Of($"<li>{sentence}</li>"))}</ol>
+            {List("ol", incident.Story)}
             {Note("size", incident.Size)}
             {example}
             {Note("raw response", incident.TargetRule)}
@@ -32,12 +34,10 @@ internal static class IncidentViews
         """);
 
     /// <summary>The incidents after the first, folded.</summary>
-    public static Html Later(IReadOnlyList<Incident> incidents) => incidents.Count < 2 ? Html.Empty : Html.Of(
-        $"""
-        <details class="more later"><summary>{LaterTitle(incidents)}</summary>
-        {incidents.Skip(1).Select(each => Html.Of($"<details><summary>{Line(each)}</summary>{Page(each, Html.Empty)}</details>"))}
-        </details>
-        """);
+    public static Html Later(IReadOnlyList<Incident> incidents) => incidents.Count < 2 ? Html.Empty : Details(
+        "more later",
+        English.Count(incidents.Count - 1, "later incident"),
+        incidents.Skip(1).Select(each => Html.Of($"<details><summary>{Line(each)}</summary>{Page(each, Html.Empty)}</details>")));
 
     public static string Markdown(Incident incident) => string.Join(
         "\n\n",
@@ -82,7 +82,7 @@ internal static class IncidentViews
                 + "that the next one writes, so it is meant to be rejected. It succeeds only if the two are replayed or reordered."
             : null;
 
-    private static Html Note(string name, string? text) =>
+    public static Html Note(string name, string? text) =>
         string.IsNullOrEmpty(text) ? Html.Empty : Html.Of($"<p class=\"example\"><b>{name}:</b> {text}</p>");
 
     private static IEnumerable<(string Name, string Text)> Notes(Incident incident, params IEnumerable<(string, string)> example)
@@ -100,9 +100,6 @@ internal static class IncidentViews
         return notes.Where(note => !string.IsNullOrEmpty(note.Text))!;
     }
 
-    private static string LaterTitle(IReadOnlyList<Incident> incidents) =>
-        incidents.Count == 2 ? "1 later incident" : $"{incidents.Count - 1} later incidents";
-
     private static string Line(Incident incident) =>
         $"{Duration.Moment(incident.TimeNs)}: {incident.Title}{(incident.Cause is { } cause ? $" (likely cause: {cause.Id})" : "")}";
 
@@ -113,10 +110,7 @@ internal static class IncidentViews
           <p class="guess">{cause.Sentence}</p>
           <p><b>Evidence:</b> {cause.Evidence}</p>
           <p><b>Rule:</b> {cause.Rule}</p>
-          {(cause.Command is { } command ? Command(command) : Html.Empty)}
+          {(cause.Command is { } command ? Stack(Hint("To test this rule alone:"), Command(command)) : Html.Empty)}
         </aside>
         """);
-
-    private static Html Command(string command) =>
-        Html.Of($"""<p class="hint">To test this rule alone:</p><pre class="command"><code>{command}</code></pre>""");
 }

@@ -9,26 +9,31 @@ namespace RaftTorture.Reporting.Packing;
 /// Texts and columns of integers, compressed for a web page: deflate in base 64. Each number is stored as the difference to the previous one in the column,
 /// with seven bits in a byte, so that a million operations need a few megabytes. <c>packed.js</c> reads the format.
 /// </summary>
-/// <param name="maxCharacters">Longer texts are cut.</param>
+/// <param name="maxCharacters">Longer texts are cut. The run's files have the full texts.</param>
 public sealed class PackedTable(int maxCharacters)
 {
     private readonly List<byte> _numbers = [];
-    private readonly StringTable _texts = new(maxCharacters);
+    private readonly OrderedDictionary<string, int> _texts = [];
 
-    /// <summary>The index of a text in the table; −1 for null.</summary>
-    public int PositionOf(string? text) => _texts.PositionOf(text);
+    /// <summary>The same text often comes several times in a row, as the same object.</summary>
+    private (string? Text, int Position) _last = (null, -1);
+
+    /// <summary>The index of a text in the table; −1 for null. Each is stored once, because a history repeats a few thousand.</summary>
+    public int PositionOf(string? text)
+    {
+        if (text is null)
+            return -1;
+        if (!ReferenceEquals(text, _last.Text))
+        {
+            _texts.TryAdd(VisibleText.Of(text, maxCharacters), 0, out var position);
+            _last = (text, position);
+        }
+
+        return _last.Position;
+    }
 
     /// <summary>Adds a column.</summary>
-    public void Add(IReadOnlyCollection<long> column)
-    {
-        Write(_numbers, column.Count);
-        var last = 0L;
-        foreach (var number in column)
-        {
-            Write(_numbers, number - last);
-            last = number;
-        }
-    }
+    public void Add(IReadOnlyList<long> column) => AddColumns(column, number => number);
 
     /// <summary>Adds several columns in one pass over the rows, which may be millions.</summary>
     public void AddColumns<T>(IReadOnlyList<T> rows, params ReadOnlySpan<Func<T, long>> columns)
@@ -71,7 +76,7 @@ public sealed class PackedTable(int maxCharacters)
         using var packed = new MemoryStream();
         using (var deflated = new ZLibStream(packed, CompressionLevel.Optimal, leaveOpen: true))
         {
-            deflated.Write(Encoding.UTF8.GetBytes(string.Join('\n', _texts.Texts) + '\0')); // Visible text contains neither separator.
+            deflated.Write(Encoding.UTF8.GetBytes(string.Join('\n', _texts.Keys) + '\0')); // Visible text contains neither separator.
             deflated.Write(CollectionsMarshal.AsSpan(_numbers));
         }
 
@@ -85,37 +90,5 @@ public sealed class PackedTable(int maxCharacters)
         for (; rest >= 0x80; rest >>= 7)
             output.Add((byte)(rest | 0x80));
         output.Add((byte)rest);
-    }
-}
-
-/// <summary>Stores each text once and identifies it by its index, because a history repeats a few thousand texts.</summary>
-/// <param name="maxCharacters">Longer texts are cut. The run's files have the full texts.</param>
-public sealed class StringTable(int maxCharacters)
-{
-    private readonly Dictionary<string, int> _positions = [];
-
-    /// <summary>The same text often comes several times in a row, as the same object.</summary>
-    private (string? Text, int Position) _last = (null, -1);
-    private readonly List<string> _texts = [];
-
-    public IReadOnlyList<string> Texts => _texts;
-
-    /// <summary>The index of a text; −1 for null.</summary>
-    public int PositionOf(string? text)
-    {
-        if (ReferenceEquals(text, _last.Text))
-            return _last.Position;
-        if (text is null)
-            return -1;
-        var shown = VisibleText.Of(text, maxCharacters);
-        if (!_positions.TryGetValue(shown, out var position))
-        {
-            position = _texts.Count;
-            _positions.Add(shown, position);
-            _texts.Add(shown);
-        }
-
-        _last = (text, position);
-        return position;
     }
 }

@@ -12,11 +12,9 @@ public sealed record ReplayStory(long MomentUs, IReadOnlyList<string> Headline, 
 /// <summary>A page that plays a run, or lessons to choose from. It needs no other files.</summary>
 public static class ReplayPage
 {
-    /// <param name="title">The heading.</param>
     /// <param name="recordings">Names and data. The names are shown only if there are several.</param>
     public static string Render(string title, params IReadOnlyList<(string Name, ReplayData Data)> recordings) => Render(title, story: null, recordings);
 
-    /// <param name="title">The heading.</param>
     /// <param name="story">What the run shows; null for nothing.</param>
     /// <param name="recordings">Names and data. The names are shown only if there are several.</param>
     public static string Render(string title, ReplayStory? story, params IReadOnlyList<(string Name, ReplayData Data)> recordings)

@@ -15,7 +15,6 @@ public static partial class ViolationLines
     /// <summary>Longer texts do not fit beside a node.</summary>
     private const int MostOfRequest = 16;
 
-    /// <param name="verdict">Of the run.</param>
     /// <param name="startNs">The start of the run on the clock of the traces.</param>
     public static IEnumerable<TraceLine> Of(Verdict verdict, long startNs) =>
         verdict.Violations().Take(MostViolations).SelectMany(violation => Of(violation))

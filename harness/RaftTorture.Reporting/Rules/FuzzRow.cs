@@ -8,29 +8,31 @@ namespace RaftTorture.Reporting.Rules;
 /// <param name="Text">What was tried, why nothing was, or what has failed.</param>
 public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
 {
-    private const string Checker = "fuzz", EpisodeFact = "episode", CauseFact = "likely cause", RepeatedFact = "repeated";
-    private const string AccidentFact = "steps hit by ", PartialFact = "pairs left", PassesFact = "passes", OthersFact = "other failures";
+    private const string Checker = "fuzz";
 
     /// <summary>For a finding, the episode that fails.</summary>
-    public string? Episode { get; init; }
+    public string? Episode { get => this["episode"]; init => this["episode"] = value; }
 
     /// <summary>For a finding, its title. Earlier versions stored a guess at the cause here.</summary>
-    public string? Cause { get; init; }
+    public string? Cause { get => this["likely cause"]; init => this["likely cause"] = value; }
 
     /// <summary>For a finding, the other failures of the same test; null if there are none.</summary>
-    public string? OtherFailures { get; init; }
+    public string? OtherFailures { get => this["other failures"]; init => this["other failures"] = value; }
 
     /// <summary>For a finding, the most similar tests that pass, one on each line; null in files of earlier versions.</summary>
-    public string? PassingTests { get; init; }
+    public string? PassingTests { get => this["passes"]; init => this["passes"] = value; }
 
     /// <summary>For a finding, how often it was seen.</summary>
-    public string? Repeated { get; init; }
+    public string? Repeated { get => this["repeated"]; init => this["repeated"] = value; }
 
     /// <summary>For an activity, the number of steps at which each possible fault was seen to take effect.</summary>
-    public IReadOnlyDictionary<string, int> Accidents { get; init; } = new Dictionary<string, int>();
+    public IReadOnlyDictionary<string, int> Accidents
+    {
+        init => Facts = Facts.AddRange(value.Select(each => KeyValuePair.Create($"steps hit by {each.Key}", $"{each.Value}")));
+    }
 
     /// <summary>For an activity, whether some of its fault classes are not covered.</summary>
-    public bool IsPartial { get; init; }
+    public bool IsPartial { get => this["pairs left"] is not null; init => this["pairs left"] = value ? "yes" : null; }
 
     public override string Name => Id;
 
@@ -84,31 +86,14 @@ public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
         var causes = findings.Count == 0 ? "" : $" ({string.Join(", ", findings.Select(row => row.Id))})";
         var words = activities.OrderByDescending(row => row.State).GroupBy(row => row.Word).Select(same => $"{same.Count()} {same.Key}");
         var summary = $"{counts}{causes}; of {activities.Count} {(activities.Count == 1 ? "activity" : "activities")}: ";
-        var rows = findings.Concat(activities).Select(row => row.ToVerdict(row.State, row.OwnFacts()));
+        var rows = findings.Concat(activities).Select(row => row.ToVerdict(row.State));
         return Compose(Checker, summary + string.Join(", ", words), rows);
     }
 
     /// <summary>Reads the rows from a verdict; empty if it is not a verdict of <c>fuzz</c>.</summary>
     public static new IReadOnlyList<FuzzRow> AllIn(Verdict run) => run.Checker == Checker ? [.. run.Parts.Select(From)] : [];
 
-    private static FuzzRow From(Verdict part) => WithFacts(new FuzzRow(part.Checker, StateOf<FuzzState>(part), part.Summary), part) with
-    {
-        Episode = Fact(part, EpisodeFact),
-        Cause = Fact(part, CauseFact),
-        OtherFailures = Fact(part, OthersFact),
-        PassingTests = Fact(part, PassesFact),
-        Repeated = Fact(part, RepeatedFact),
-        IsPartial = Fact(part, PartialFact) is not null,
-        Accidents = part.Facts.Where(fact => fact.Key.StartsWith(AccidentFact, StringComparison.Ordinal))
-            .ToDictionary(fact => fact.Key[AccidentFact.Length..], fact => Number(part, fact.Key)),
-    };
-
-    private (string, string?)[] OwnFacts() =>
-    [
-        (EpisodeFact, Episode), (CauseFact, Cause), (RepeatedFact, Repeated), (PartialFact, IsPartial ? "yes" : null),
-        (OthersFact, OtherFailures), (PassesFact, PassingTests),
-        .. Accidents.Select(accident => ($"{AccidentFact}{accident.Key}", $"{accident.Value}")),
-    ];
+    private static FuzzRow From(Verdict part) => new(part.Checker, StateOf<FuzzState>(part), part.Summary) { Facts = [.. part.Facts] };
 }
 
 public enum FuzzState

@@ -6,10 +6,10 @@ namespace RaftTorture.Reporting.Rules;
 /// <summary>The result of one rule in a test of rules.</summary>
 public sealed record RuleRow(Rule Rule, RuleOutcome Outcome) : SweepRow
 {
-    private const string Checker = "rules", VariantsFact = "variants built";
+    private const string Checker = "rules";
 
     /// <summary>The number of the scenario's variants in which the situation was set up.</summary>
-    public int BuiltVariants { get; init; }
+    public int BuiltVariants { init => this["variants built"] = $"{value}"; }
 
     public override string Name => Rule.Name;
 
@@ -57,7 +57,7 @@ public sealed record RuleRow(Rule Rule, RuleOutcome Outcome) : SweepRow
                 ? $"{count} {group.Key} ({string.Join(", ", group.Select(row => row.Rule.Name))})"
                 : $"{count} {group.Key}"));
         var summary = $"{string.Concat(exits.Distinct())}of {rules.Count} Raft {(rules.Count == 1 ? "rule" : "rules")}: {counts}";
-        return Compose(Checker, summary, rows.Select(row => row.ToVerdict(row.Outcome.State, (VariantsFact, $"{row.BuiltVariants}"))));
+        return Compose(Checker, summary, rows.Select(row => row.ToVerdict(row.Outcome.State)));
     }
 
     /// <summary>
@@ -69,7 +69,6 @@ public sealed record RuleRow(Rule Rule, RuleOutcome Outcome) : SweepRow
     private static RuleRow From(Verdict part)
     {
         var rule = Rule.Find(part.Checker) ?? Rule.FindExit(part.Checker) ?? new Rule(part.Checker, "", "");
-        var outcome = new RuleOutcome(StateOf<RuleState>(part), part.Summary);
-        return WithFacts(new RuleRow(rule, outcome) { BuiltVariants = Number(part, VariantsFact) }, part);
+        return new(rule, new RuleOutcome(StateOf<RuleState>(part), part.Summary)) { Facts = [.. part.Facts] };
     }
 }

@@ -44,12 +44,9 @@ internal static class RulesSummary
 
         foreach (var (name, value) in record.Verdict.Facts)
             WriteFact(console, name, value);
-        WriteFindings(console, findings);
-        WriteFact(console, hasReport ? "report" : "files", hasReport ? Path.Combine(runDirectory, "report.html") : runDirectory);
-        var validity = record.Verdict.Validity;
-        console.Write(new Paragraph()
-            .Append($"\n{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}", StyleOf(validity))
-            .Append($"  {VisibleText.Sentence(record.Verdict.Summary)}\n"));
+        WriteFiles(console, runDirectory, hasReport, findings);
+        console.WriteLine();
+        console.Write(VerdictLine(record.Verdict.Validity, record.Verdict.Summary));
     }
 
     /// <summary>Prints a single test: its timeline, and its result for the rule or the episodes.</summary>
@@ -65,17 +62,21 @@ internal static class RulesSummary
                 WriteFact(console, name, value);
         }
 
-        WriteFindings(console, findings);
-        WriteFact(console, hasReport ? "report" : "files", hasReport ? Path.Combine(runDirectory, "report.html") : runDirectory);
+        WriteFiles(console, runDirectory, hasReport, findings);
         WriteFact(console, "repeat", RepeatCommand.For(record));
         var obstacle = validity == Validity.Unknown ? RuleOutcome.BlockerOf(record.Verdict) : null;
         var why = validity == Validity.Invalid
             ? Headline.WithErrorLine(record.Verdict)
             : RuleOutcome.WithBlocker(RuleOutcome.From(record.Verdict, rule: null).Why, obstacle);
         var trial = record.Plan.Episodes is null ? $"test {record.Plan.Trial} of {record.Plan.Rules?[0]}: " : "";
-        console.Write(new Paragraph()
-            .Append($"\n{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}", StyleOf(validity))
-            .Append($"  {trial}{VisibleText.Sentence(why)}\n"));
+        console.WriteLine();
+        console.Write(VerdictLine(validity, trial + why));
+    }
+
+    private static void WriteFiles(IAnsiConsole console, string runDirectory, bool hasReport, string? findings)
+    {
+        WriteFindings(console, findings);
+        WriteFact(console, hasReport ? "report" : "files", hasReport ? Path.Combine(runDirectory, "report.html") : runDirectory);
     }
 
     public static void WriteStory(IAnsiConsole console, IReadOnlyList<string> sentences)
@@ -108,28 +109,18 @@ internal static class RulesPage
         var validity = record.Verdict.Validity;
         var (heading, subject, why) = rows[0] is RuleRow ? ("Rules", "rule", "why") : ("Activities", "activity", "what was tried");
         var title = $"{VerdictWords.Symbol(validity)} {record.Plan.Name}";
-        var facts = Html.Of($"<ul>{record.Verdict.Facts.Select(fact => Html.Of($"<li>{fact.Key}: {fact.Value}</li>"))}</ul>");
-        return PageTemplate.Render(title, [.. related, ("#rules", heading)], PageTemplate.OverviewFiles, Html.Of(
-            $"""
-            <main>
-            {PageTemplate.Header(record.Plan.Name, validity, record.Verdict.Summary, facts)}
-            {RulesSummary.Failed(rows).Select(Finding)}
-            <section id="rules">
-              <h2>{heading}</h2>
-              <table class="rules">
-                <thead><tr><th>{subject}</th><th>result</th><th>{why}</th><th>tests</th></tr></thead>
-                <tbody>{RulesSummary.InTable(rows).Select(Row)}</tbody>
-              </table>
-            </section>
-            </main>
-            """));
+        var facts = Elements.List("ul", record.Verdict.Facts.Select(fact => $"{fact.Key}: {fact.Value}"));
+        var header = PageTemplate.Header(record.Plan.Name, validity, record.Verdict.Summary, facts);
+        var table = Elements.Table("rules", [subject, "result", why, "tests"], RulesSummary.InTable(rows).Select(Row));
+        var main = Html.Of($"<main>{header}{RulesSummary.Failed(rows).Select(Finding)}{Elements.Section("rules", heading, table)}</main>");
+        return PageTemplate.Render(title, [.. related, ("#rules", heading)], PageTemplate.OverviewFiles, main);
     }
 
     private static Html Finding(SweepRow row) => Html.Of(
         $"""
         <article class="finding">
           <h3>{row.Title} <span class="muted">{row.Source}</span></h3>
-          <ol>{row.Story.Select(sentence => Html.Of($"<li>{sentence}</li>"))}</ol>
+          {Elements.List("ol", row.Story)}
           {row.Notes.Select(note => Html.Of($"<p><b>{note.Name}</b> {note.Text}</p>"))}
           <p><a href="{PageTemplate.Address($"{row.Directory}/report.html")}{StorySection.DecisiveAnchor}">The sequence diagram,
             the history and the logs</a></p>

@@ -1,4 +1,3 @@
-using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Results;
 using RaftTorture.Lockstep;

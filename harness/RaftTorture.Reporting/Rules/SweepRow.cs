@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Exports;
@@ -7,8 +8,7 @@ namespace RaftTorture.Reporting.Rules;
 /// <summary>One result of <c>rules</c> or <c>fuzz</c>. It is stored as a part of the verdict, with these values as its facts.</summary>
 public abstract record SweepRow
 {
-    private const string StateFact = "state", TrialsFact = "trials", DirectoryFact = "directory", RepeatFact = "repeat";
-    private const string FoundByFact = "found by", StoryFact = "story ";
+    private const string StoryFact = "story ";
 
     public abstract string Name { get; }
 
@@ -36,18 +36,36 @@ public abstract record SweepRow
     public virtual IEnumerable<(string Name, string Text)> Notes => [];
 
     /// <summary>The number of tests or episodes on which the result is based.</summary>
-    public int Trials { get; init; }
+    public int Trials { get => Number("trials"); init => this["trials"] = $"{value}"; }
 
     /// <summary>The directory of the test that was kept, relative to the run directory; null if there is none.</summary>
-    public string? Directory { get; init; }
+    public string? Directory { get => this["directory"]; init => this["directory"] = value; }
 
     /// <summary>The command that reproduces the result.</summary>
-    public string? Repeat { get; init; }
+    public string? Repeat { get => this["repeat"]; init => this["repeat"] = value; }
 
     /// <summary>The checkers that have a finding in the test that was kept.</summary>
-    public IReadOnlyList<string> FoundBy { get; init; } = [];
+    public IReadOnlyList<string> FoundBy
+    {
+        get => this["found by"]?.Split(", ") ?? [];
+        init => this["found by"] = value.Count == 0 ? null : string.Join(", ", value);
+    }
 
-    public IReadOnlyList<string> Story { get; init; } = [];
+    public IReadOnlyList<string> Story
+    {
+        get => [.. Facts.Where(fact => fact.Key.StartsWith(StoryFact, StringComparison.Ordinal)).Select(fact => fact.Value)];
+        init => Facts = Facts.RemoveAll(fact => fact.Key.StartsWith(StoryFact, StringComparison.Ordinal))
+            .AddRange(value.Select((sentence, n) => KeyValuePair.Create($"{StoryFact}{n + 1}", sentence)));
+    }
+
+    private protected ImmutableList<KeyValuePair<string, string>> Facts { get; init; } = [];
+
+    /// <summary>The value of a fact; null if the row does not have it.</summary>
+    private protected string? this[string name]
+    {
+        get => Facts.Find(fact => fact.Key == name).Value;
+        init => Facts = Facts.RemoveAll(fact => fact.Key == name).AddRange(value is null ? [] : [new(name, value)]);
+    }
 
     /// <summary>Reads the rows from a verdict; empty if it is not a verdict of <c>rules</c> or <c>fuzz</c>.</summary>
     public static IReadOnlyList<SweepRow> AllIn(Verdict run) => [.. RuleRow.AllIn(run), .. FuzzRow.AllIn(run)];
@@ -67,36 +85,12 @@ public abstract record SweepRow
     private protected static Verdict Compose(string checker, string summary, IEnumerable<Verdict> rows) =>
         new(checker, Validity.Unknown, summary) { Parts = [.. rows] };
 
-    private protected static string? Fact(Verdict part, string name) => part.Facts.FirstOrDefault(fact => fact.Key == name).Value;
-
-    private protected static int Number(Verdict part, string name) =>
-        int.TryParse(Fact(part, name), CultureInfo.InvariantCulture, out var number) ? number : 0;
-
     /// <summary>Reads the state of a row, or returns the default value if this version does not know that state.</summary>
-    private protected static T StateOf<T>(Verdict part) where T : struct, Enum =>
-        Enum.TryParse<T>(Fact(part, StateFact), ignoreCase: true, out var state) ? state : default;
+    private protected static T StateOf<T>(Verdict part)
+        where T : struct, Enum =>
+        Enum.TryParse<T>(part.Facts.FirstOrDefault(fact => fact.Key == "state").Value, ignoreCase: true, out var state) ? state : default;
 
-    /// <summary>Returns a copy of a row with the values that all rows share, read from the facts of its verdict.</summary>
-    private protected static T WithFacts<T>(T row, Verdict part) where T : SweepRow => row with
-    {
-        Trials = Number(part, TrialsFact),
-        Directory = Fact(part, DirectoryFact),
-        Repeat = Fact(part, RepeatFact),
-        FoundBy = Fact(part, FoundByFact)?.Split(", ") ?? [],
-        Story = [.. part.Facts.Where(fact => fact.Key.StartsWith(StoryFact, StringComparison.Ordinal)).Select(fact => fact.Value)],
-    };
+    private protected int Number(string name) => int.TryParse(this[name], CultureInfo.InvariantCulture, out var number) ? number : 0;
 
-    private protected Verdict ToVerdict(Enum state, params (string Name, string? Value)[] own)
-    {
-        (string Name, string? Value)[] facts =
-        [
-            (StateFact, $"{state}"), (TrialsFact, $"{Trials}"), .. own,
-            (DirectoryFact, Directory), (RepeatFact, Repeat), (FoundByFact, FoundBy.Count == 0 ? null : string.Join(", ", FoundBy)),
-            .. Story.Select((sentence, n) => ($"{StoryFact}{n + 1}", sentence)),
-        ];
-        return new Verdict(Name, Validity, Why)
-        {
-            Facts = [.. facts.Where(fact => fact.Value is not null).Select(fact => KeyValuePair.Create(fact.Name, fact.Value!))],
-        };
-    }
+    private protected Verdict ToVerdict(Enum state) => new(Name, Validity, Why) { Facts = [new("state", $"{state}"), .. Facts] };
 }

@@ -49,7 +49,7 @@ public static class CoreDiagram
               <div>
                 <a href="#timeline" data-event="{row.Invocation.Index}">{row.Operation}</a>
                 {ReplaySection.Link(row.Invocation.TimeNs)}
-                <small>process {row.Process}{(row.Node is { } node ? $", {node}" : "")} · {Times(row)} · {row.Role}</small>
+                <small>process {row.Process}{(row.Node is { } node ? $", {node}" : "")} · {row.Start} to {row.End} · {row.Role}</small>
               </div>
               <div class="interval">
                 <svg viewBox="0 0 {Width} {Height}" preserveAspectRatio="none" aria-hidden="true">
@@ -68,7 +68,7 @@ public static class CoreDiagram
         if (violation.LongestPrefix is not { } prefix)
             return [];
         var shown = rows.Where(row => row.Part != OperationRole.Impossible).Select(row => row.Invocation.Index).ToHashSet();
-        var inOrder = EffectPoints.Of(prefix, history).Where(point => shown.Contains(point.Invocation)).ToArray();
+        var inOrder = EffectsOf(prefix, history).Where(point => shown.Contains(point.Invocation)).ToArray();
         var points = new Dictionary<long, Html>();
         foreach (var gap in inOrder.Index().GroupBy(point => At(point.Item.After, events)))
         {
@@ -77,6 +77,17 @@ public static class CoreDiagram
         }
 
         return points;
+    }
+
+    /// <summary>Places each operation of an order at the earliest moment that the order allows: after the event with this index.</summary>
+    private static IEnumerable<(long Invocation, long After)> EffectsOf(Linearization order, IReadOnlyList<HistoryEvent> history)
+    {
+        var latest = 0L;
+        foreach (var position in order.Positions.Where(position => position >= 0 && position < history.Count))
+        {
+            latest = Math.Max(latest, history[position].Index);
+            yield return (history[position].Index, latest);
+        }
     }
 
     private static Html Point(int number, double x) => Html.Of($"""<span class="point" style="left:{100 * x / Width:0.##}%">{number}</span>""");
@@ -93,26 +104,5 @@ public static class CoreDiagram
     {
         var place = Array.BinarySearch(events, index);
         return (place < 0 ? ~place : place + 1) * Width / (events.Length + 1);
-    }
-
-    private static string Times(CoreRow row) => $"{row.Start} to {row.End}";
-}
-
-/// <summary>Places each operation of a linearization at the earliest moment that its order allows.</summary>
-public static class EffectPoints
-{
-    /// <returns>The index of each invocation, and the index of the event after which the operation takes effect, in that order.</returns>
-    public static IReadOnlyList<(long Invocation, long After)> Of(Linearization order, IReadOnlyList<HistoryEvent> history)
-    {
-        var points = new List<(long, long)>(order.Positions.Count);
-        var lastIndex = 0L;
-        foreach (var position in order.Positions.Where(position => position >= 0 && position < history.Count))
-        {
-            var invocation = history[position].Index;
-            lastIndex = Math.Max(lastIndex, invocation);
-            points.Add((invocation, lastIndex));
-        }
-
-        return points;
     }
 }

@@ -1,55 +1,39 @@
+using RaftTorture.Reporting.Charts;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Schedules;
+using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Sections;
 
 /// <summary>The figures of a run, the command that repeats it, and its environment.</summary>
 public static class FactsSection
 {
-    public static Html Render(RunSummary summary) => Html.Of(
-        $"""
-        <section id="facts">
-          <h2>Figures</h2>
-          <dl class="figures">{Figures(summary)}</dl>
-          <h3>{(summary.HasRun ? "Repeat this run" : "Check it again")}</h3>
-          <pre class="command"><code>{RepeatCommand.ForClone(summary.Record)}</code></pre>
-          <div class="columns">
-            {Outcomes(summary)}
-            {Environment(summary)}
-          </div>
-        </section>
-
-        """);
+    public static Html Render(RunSummary summary) => Section(
+        "facts",
+        "Figures",
+        Figures(Totals(summary)),
+        Html.Of($"<h3>{(summary.HasRun ? "Repeat this run" : "Check it again")}</h3>"),
+        Command(RepeatCommand.ForClone(summary.Record)),
+        Html.Of($"<div class=\"columns\">{Outcomes(summary)}{Environment(summary)}</div>"));
 
     /// <summary>Renders the section for a lockstep test, which has no load and therefore no figures.</summary>
-    public static Html RenderTrial(RunSummary summary) => Html.Of(
-        $"""
-        <section id="facts">
-          <h2>Repeat this test</h2>
-          <pre class="command"><code>{RepeatCommand.ForClone(summary.Record)}</code></pre>
-          {Environment(summary)}
-        </section>
+    public static Html RenderTrial(RunSummary summary) =>
+        Section("facts", "Repeat this test", Command(RepeatCommand.ForClone(summary.Record)), Environment(summary));
 
-        """);
-
-    private static IEnumerable<Html> Figures(RunSummary summary) =>
-    [
-        Figure(Duration.Of(summary.EndNs), "duration"),
-        Figure($"{summary.Total.Total:#,0}", "operations"),
-        Figure($"{summary.Total.Ok:#,0}", "ok"),
-        .. summary.HasRun ? OfRun(summary) : [],
-    ];
-
-    private static IEnumerable<Html> OfRun(RunSummary summary) =>
-    [
-        summary.Record.Leaders.IsEmpty ? Figure("–", "leader unknown") : Figure($"{summary.LeaderChanges}", summary.LeaderChanges == 1 ? "leader change" : "leader changes"),
-        Figure($"{summary.FaultCount}", summary.FaultCount == 1 ? "fault" : "faults"),
-        Figure($"{summary.ConfirmedReceiptCount}/{summary.Record.Receipts.Length}", "faults and heals confirmed"),
-    ];
-
-    internal static Html Figure(string figure, string name) => Html.Of($"<div><dt>{name}</dt><dd>{figure}</dd></div>");
+    private static IEnumerable<(string Value, string Name)> Totals(RunSummary summary)
+    {
+        yield return (Duration.Of(summary.EndNs), "duration");
+        yield return ($"{summary.Total.Total:#,0}", "operations");
+        yield return ($"{summary.Total.Ok:#,0}", "ok");
+        if (!summary.HasRun)
+            yield break;
+        var changes = summary.LeaderChanges == 1 ? "leader change" : "leader changes";
+        yield return summary.Record.Leaders.IsEmpty ? ("–", "leader unknown") : ($"{summary.LeaderChanges}", changes);
+        yield return ($"{summary.FaultCount}", summary.FaultCount == 1 ? "fault" : "faults");
+        yield return ($"{summary.ConfirmedReceiptCount}/{summary.Record.Receipts.Length}", "faults and heals confirmed");
+    }
 
     private static Html Outcomes(RunSummary summary) => Html.Of(
         $"""
@@ -67,15 +51,14 @@ public static class FactsSection
     /// <summary>The counts, and the latencies of the operations that were ok.</summary>
     private static Html Row(OutcomeCount count, IEnumerable<OperationSpan> spans)
     {
-        var latencies = spans.Where(span => span.Outcome == Outcome.Ok).Select(span => span.LatencyNs!.Value).ToArray();
-        Array.Sort(latencies);
+        var latencies = Quantiles.OfOk(spans);
         return Html.Of(
             $"""
             <tr><th>{count.F}</th><td>{count.Ok:#,0}</td><td>{count.Fail:#,0}</td><td>{count.Info:#,0}</td><td>{Share(0.5)}</td><td>{Share(0.99)}</td></tr>
 
             """);
 
-        string Share(double share) => latencies.Length == 0 ? "" : Duration.Of(latencies[(int)(share * (latencies.Length - 1))]);
+        string Share(double share) => latencies.IsEmpty ? "" : Duration.Of(latencies.At(share));
     }
 
     /// <summary>Why operations failed or are unknown, the most frequent reasons first.</summary>
@@ -93,29 +76,17 @@ public static class FactsSection
             """);
     }
 
-    private static Html Environment(RunSummary summary) => Html.Of(
-        $"""
-        <div>
-          <h3>Environment</h3>
-          <table class="pairs"><tbody>{Circumstances(summary).Select(Pair)}</tbody></table>
-        </div>
-        """);
-
-    private static IEnumerable<KeyValuePair<string, string>> Circumstances(RunSummary summary)
+    private static Html Environment(RunSummary summary)
     {
-        var plan = summary.Record.Plan;
-        KeyValuePair<string, string>[] planned =
+        var (run, plan) = (summary.Record, summary.Record.Plan);
+        (string, string)[] planned =
         [
-            new("nodes", string.Join(' ', plan.Nodes)),
-            new("load", $"{plan.Concurrency} clients, {plan.RateHz:0.##} operations per second"),
-            new("nemesis", ScheduleCatalog.Create(plan).Description),
+            ("nodes", string.Join(' ', plan.Nodes)),
+            ("load", $"{plan.Concurrency} clients, {plan.RateHz:0.##} operations per second"),
+            ("nemesis", ScheduleCatalog.Create(plan).Description),
         ];
-        return
-        [
-            .. summary.HasRun && summary.Record.Moves.IsEmpty ? planned : [],
-            .. summary.Record.Environment.Where(entry => entry.Key is not (RepeatCommand.EnvironmentName or RunRecord.ClockStart)),
-        ];
+        var recorded = run.Environment.Where(entry => entry.Key is not (RepeatCommand.EnvironmentName or RunRecord.ClockStart));
+        var pairs = (summary.HasRun && run.Moves.IsEmpty ? planned : []).Concat(recorded.Select(entry => (entry.Key, entry.Value)));
+        return Html.Of($"<div><h3>Environment</h3>{Pairs(pairs)}</div>");
     }
-
-    private static Html Pair(KeyValuePair<string, string> pair) => Html.Of($"<tr><th>{pair.Key}</th><td>{pair.Value}</td></tr>");
 }

@@ -3,6 +3,7 @@ using RaftTorture.Checking.Results;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Violations;
+using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Sections;
 
@@ -18,25 +19,17 @@ public static class LinearizationList
         var shown = order.Positions.Skip(order.Positions.Count - MostOperations).Where(position => position >= 0 && position < history.Count).ToArray();
         var cut = order.Positions.Count - shown.Length;
         var rest = cut > 0 ? $"; these are the last {shown.Length}{(summary.HasRun ? ", results.json has all" : "")}" : "";
-        return Html.Of(
-            $"""
-            <details class="order">
-              <summary>{title} <small>{order.Positions.Count:#,0} operations{rest}</small></summary>
-              <ol start="{cut + 1}">{shown.Select(position => Line(SpanOf(history[position], summary)))}</ol>
-            </details>
-            """);
+        return Details(
+            "order",
+            WithRemark(title, $"{order.Positions.Count:#,0} operations{rest}"),
+            Html.Of($"""<ol start="{cut + 1}">{shown.Select(position => Line(SpanOf(history[position], summary)))}</ol>"""));
     }
 
     /// <summary>The linearizations that prove a valid verdict, for the first few keys.</summary>
-    public static Html Render(IReadOnlyList<Linearization> orders, RunSummary summary) => orders.Count == 0
-        ? Html.Empty
-        : Html.Of(
-            $"""
-            <details class="order">
-              <summary>Linearizations <small>{KeysShown(orders.Count, summary.HasRun)}</small></summary>
-              {orders.Take(MostKeys).Select(order => Render(order.Key is null ? "the only key" : $"key {order.Key}", order, summary))}
-            </details>
-            """);
+    public static Html Render(IReadOnlyList<Linearization> orders, RunSummary summary) => orders.Count == 0 ? Html.Empty : Details(
+        "order",
+        WithRemark("Linearizations", KeysShown(orders.Count, summary.HasRun)),
+        orders.Take(MostKeys).Select(order => Render(order.Key is null ? "the only key" : $"key {order.Key}", order, summary)));
 
     private static string KeysShown(int count, bool hasRun) =>
         (count == 1 ? "1 key" : $"{count} keys")
@@ -53,18 +46,8 @@ public static class LinearizationList
 
     private static OperationSpan SpanOf(HistoryEvent invocation, RunSummary summary)
     {
-        var (from, to) = (0, summary.Spans.Count - 1);
-        while (from <= to)
-        {
-            var middle = (from + to) / 2;
-            switch (summary.Spans[middle].Invoke.Index.CompareTo(invocation.Index))
-            {
-                case 0: return summary.Spans[middle];
-                case < 0: from = middle + 1; break;
-                default: to = middle - 1; break;
-            }
-        }
-
-        return new OperationSpan(invocation, null);
+        var open = new OperationSpan(invocation, null);
+        var byIndex = Comparer<OperationSpan>.Create((one, other) => one.Invoke.Index.CompareTo(other.Invoke.Index));
+        return summary.Spans.BinarySearch(open, byIndex) is >= 0 and var place ? summary.Spans[place] : open;
     }
 }

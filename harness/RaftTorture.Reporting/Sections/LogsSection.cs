@@ -2,6 +2,7 @@ using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Faults;
+using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Sections;
 
@@ -17,26 +18,18 @@ public static class LogsSection
 {
     private const int MostOfLine = 400;
 
-    /// <param name="logs">Null or empty if there are none: then there is no section.</param>
     /// <param name="node">The node that answered or crashed; null if it is not known.</param>
-    public static Html Render(IReadOnlyList<LogExcerpt>? logs, long atNs, string? node) => logs is null or [] ? Html.Empty : Html.Of(
-        $"""
-        <section id="logs">
-          <h2>Node logs <small>around {Duration.Moment(atNs)}</small></h2>
-          {logs.OrderBy(log => log.Node != node).Select((log, i) => Log(log, isOpen: i == 0))}
-        </section>
+    public static Html Render(IReadOnlyList<LogExcerpt> logs, long atNs, string? node) => logs is [] ? Html.Empty : Section(
+        "logs",
+        WithRemark("Node logs", $"around {Duration.Moment(atNs)}"),
+        logs.OrderBy(log => log.Node != node).Select((log, i) => Log(log, isOpen: i == 0)));
 
-        """);
-
-    private static Html Log(LogExcerpt log, bool isOpen) => Html.Of(
-        $"""
-        <details class="log"{(isOpen ? Html.Trusted(" open") : Html.Empty)}>
-          <summary><b>{log.Node}</b>
-            <small>from line {log.FirstLine} of <a href="{PageTemplate.Address(log.File)}">{log.File}</a></small></summary>
-          <pre tabindex="0">{log.Before.Select(Line)}<hr aria-label="This moment">{log.After.Select(Line)}</pre>
-        </details>
-
-        """);
+    private static Html Log(LogExcerpt log, bool isOpen) => Details(
+        "log",
+        Html.Of(
+            $"""<b>{log.Node}</b> <small>from line {log.FirstLine} of <a href="{PageTemplate.Address(log.File)}">{log.File}</a></small>"""),
+        Html.Of($"""<pre tabindex="0">{log.Before.Select(Line)}<hr aria-label="This moment">{log.After.Select(Line)}</pre>"""),
+        isOpen);
 
     private static Html Line(string line) => Html.Of($"{VisibleText.Of(LoggedError.Readable(line), MostOfLine)}\n");
 }

@@ -1,40 +1,30 @@
-using System.Diagnostics;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Sections;
 
 /// <summary>The phases of the run, with start and duration.</summary>
 public static class PhasesSection
 {
-    public static Html Render(RunSummary summary) => Html.Of(
-        $"""
-        <section id="phases">
-          <h2>Phases</h2>
-          <ol class="phases">{summary.Record.Phases.Select((phase, n) => Item(phase, EndNs(summary, n)))}</ol>
-        </section>
-
-        """);
+    public static Html Render(RunSummary summary)
+    {
+        var phases = summary.Record.Phases;
+        var items = phases.Select((phase, n) => Item(phase, (phases.ElementAtOrDefault(n + 1) ?? phase).TimeNs - phase.TimeNs));
+        return Section("phases", "Phases", Html.Of($"<ol class=\"phases\">{items}</ol>"));
+    }
 
     public static string Name(Phase phase) => phase switch
     {
         Phase.SetUp => "set up",
-        Phase.Quiet => "quiet",
-        Phase.Faults => "faults",
-        Phase.Heal => "heal",
-        Phase.Liveness => "liveness",
         Phase.FinalReads => "final reads",
-        Phase.Check => "check",
-        Phase.Done => "done",
-        _ => throw new UnreachableException(),
+        _ => $"{phase}".ToLowerInvariant(),
     };
 
-    private static Html Item(PhaseStarted started, long endNs) => Html.Of(
-        $"<li><b>{Name(started.Phase)}</b> <span>at {Duration.Moment(started.TimeNs)}{Length(endNs - started.TimeNs)}</span></li>");
-
-    private static string Length(long lengthNs) => lengthNs > 0 ? $", for {Duration.Of(lengthNs)}" : "";
-
-    private static long EndNs(RunSummary summary, int n) =>
-        n + 1 < summary.Record.Phases.Length ? summary.Record.Phases[n + 1].TimeNs : summary.Record.Phases[n].TimeNs;
+    private static Html Item(PhaseStarted started, long lengthNs)
+    {
+        var length = lengthNs > 0 ? $", for {Duration.Of(lengthNs)}" : "";
+        return Html.Of($"<li><b>{Name(started.Phase)}</b> <span>at {Duration.Moment(started.TimeNs)}{length}</span></li>");
+    }
 }

@@ -1,29 +1,19 @@
-using RaftTorture.Reporting.Charts;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Faults;
+using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Sections;
 
 /// <summary>All faults and heals, with the measured proof of each.</summary>
 public static class ReceiptsSection
 {
-    public static Html Render(RunSummary summary) => Html.Of(
-        $"""
-        <section id="faults">
-          <h2>Faults</h2>
-          {(summary.Record.Receipts.IsEmpty ? Html.Of($"<p>No fault was injected.</p>") : Table(summary))}
-        </section>
-
-        """);
-
-    private static Html Table(RunSummary summary) => Html.Of(
-        $"""
-        <div class="scroll" tabindex="0" role="region" aria-label="Fault confirmations"><table>
-          <thead><tr><th>time</th><th>took</th><th>action</th><th>target</th><th>confirmation</th><th>evidence</th></tr></thead>
-          <tbody>{summary.Record.Receipts.Select(Row)}</tbody>
-        </table></div>
-        """);
+    public static Html Render(RunSummary summary)
+    {
+        var table = Table(null, ["time", "took", "action", "target", "confirmation", "evidence"], summary.Record.Receipts.Select(Row));
+        var content = summary.Record.Receipts.IsEmpty ? Paragraph("No fault was injected.") : Scrolling("Fault confirmations", table);
+        return Section("faults", "Faults", content);
+    }
 
     private static Html Row(Receipt receipt) => Html.Of(
         $"""

@@ -9,6 +9,7 @@ using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Sections;
 
@@ -19,13 +20,11 @@ public static class VerdictSection
     {
         var verdict = summary.Record.Verdict;
         var (headline, incidents) = (Headline.Create(summary.Record), summary.Record.Incidents);
-        var details = Html.Concat(
-        [
+        var details = Stack(
             Pictures(summary),
-            incidents is [var first, ..] ? IncidentViews.Page(first, Example(headline)) : Moment(summary, headline),
+            incidents is [var first, ..] ? IncidentViews.Page(first, Example(headline)) : Stack(Example(headline), Moment(summary)),
             Links(verdict, hasReplay, hasLogs),
-            IncidentViews.Later(incidents),
-        ]);
+            IncidentViews.Later(incidents));
         var header = PageTemplate.Header(NameOf(summary), verdict.Validity, headline.Lead, details);
         return Html.Concat([header, verdict.Validity == Validity.Valid ? Tested(summary) : Html.Empty]);
     }
@@ -54,37 +53,26 @@ public static class VerdictSection
         Html.Of($"<h2>These operations contradict each other</h2>{CoreDiagram.Render(violation, summary.Record.History)}");
 
     /// <summary>A crash is shown with the last lines of the node's log, which are easier to read below each other.</summary>
-    private static Html Example(Headline headline) => Html.Concat(
-    [
-        headline.Example is var (which, sentence) ? Html.Of($"<p class=\"example\"><b>{which}:</b> {sentence}</p>") : Html.Empty,
-        headline.LogTail.Count == 0
-            ? Html.Empty
-            : Html.Of($"<pre class=\"tail\">{headline.LogTail.Select(line => LogLine(line, headline))}</pre>"),
-    ]);
+    private static Html Example(Headline headline) => Stack(
+        headline.Example is var (which, sentence) ? IncidentViews.Note(which, sentence) : null,
+        headline.LogTail is [] ? null : Html.Of($"<pre class=\"tail\">{headline.LogTail.Select(e => LogLine(e, headline))}</pre>"));
 
     private static Html LogLine(string line, Headline headline) =>
         line == headline.ErrorLine ? Html.Of($"<b>{LoggedError.Readable(line)}</b>\n") : Html.Of($"{LoggedError.Readable(line)}\n");
 
     /// <summary>A lockstep test has its timeline instead: its faults have no confirmations, and real time says nothing about it.</summary>
-    private static Html Moment(RunSummary summary, Headline headline) => Html.Concat(
-    [
-        Example(headline),
-        summary.Record is { Moves.IsEmpty: false, Verdict.Validity: Validity.Invalid }
-            ? Html.Of($"""<p class="moment-links"><a href="{StorySection.DecisiveAnchor}">Go to the decisive step</a></p>""")
-            : ViolationContext.Of(summary) is { } moment ? Html.Of($"<p class=\"moment\">{moment}</p>") : Html.Empty,
-    ]);
+    private static Html Moment(RunSummary summary) => summary.Record is { Moves.IsEmpty: false, Verdict.Validity: Validity.Invalid }
+        ? Html.Of($"""<p class="moment-links"><a href="{StorySection.DecisiveAnchor}">Go to the decisive step</a></p>""")
+        : Paragraph(ViolationContext.Of(summary), "moment");
 
-    private static Html Tested(RunSummary summary) => TestedSituations.Create(summary.Record) is { IsEmpty: false } tested
-        ? Html.Of(
-            $"""
-            <section id="tested">
-              <h2>What was tested</h2>
-              <p>The run {tested.Sentence()}. <b>{(TestedSituations.HadNoCrash(summary.Record) ? TestedSituations.NoCrash : "")}</b></p>
-              {tested.Render()}
-            </section>
-
-            """)
-        : Html.Empty;
+    private static Html Tested(RunSummary summary)
+    {
+        var tested = TestedSituations.Create(summary.Record);
+        var noCrash = TestedSituations.HadNoCrash(summary.Record) ? TestedSituations.NoCrash : "";
+        return tested.IsEmpty
+            ? Html.Empty
+            : Section("tested", "What was tested", Html.Of($"<p>The run {tested.Sentence()}. <b>{noCrash}</b></p>"), tested.Render());
+    }
 
     /// <summary>An event of each operation of the contradiction, the wrong one first.</summary>
     private static string EventsOf(Verdict verdict, WrongAnswer wrong)

@@ -5,6 +5,7 @@ using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Stores;
 
@@ -13,12 +14,9 @@ public static class StorePage
 {
     private const int MaxSummaryLength = 240;
 
-    private static readonly string[] Verdicts = ["valid", "invalid", "unknown", "none"];
-
     private static readonly (string, string) Home = ("/", "All runs");
 
     /// <param name="runs">All runs of the store.</param>
-    /// <param name="filter">Selects the runs to show.</param>
     /// <param name="lives">The findings of campaigns, each with its newest campaign.</param>
     public static string Render(
         IReadOnlyList<StoreEntry> runs, StoreFilter filter, params IReadOnlyList<(StoreEntry Campaign, FindingLife Life)> lives)
@@ -30,7 +28,7 @@ public static class StorePage
             <form class="controls">
             <input type="search" name="text" value="{filter.Text}" aria-label="text" placeholder="seed, time, finding">
             {Choice("name", filter.Name, runs.Select(run => run.Name).Distinct().Order(StringComparer.Ordinal))}
-            {Choice("verdict", filter.Verdict, Verdicts)} <button>Show</button>
+            {Choice("verdict", filter.Verdict, StoreFilter.Verdicts)} <button>Show</button>
             <span class="muted">{shown.Length} of {runs.Count} runs</span></form>
             <table class="runs"><thead><tr><th>verdict<th>name<th>started, UTC<th>why<th></thead><tbody>
             {shown.Select(run => Row(run, filter))}</tbody></table>
@@ -40,7 +38,6 @@ public static class StorePage
 
     /// <summary>The page of a directory.</summary>
     /// <param name="path">Relative to the store, with slashes.</param>
-    /// <param name="folders">The names of its folders.</param>
     /// <param name="files">The names of its files, and their sizes in bytes.</param>
     public static string RenderFolder(string path, IEnumerable<string> folders, IEnumerable<(string Name, long Bytes)> files) =>
         Frame(path, [Home, (Address("zip", path), "Download as zip")], Html.Of(
@@ -62,7 +59,7 @@ public static class StorePage
 
     private static Html Finding(StoreEntry campaign, FindingLife life) => Html.Of(
         $"""
-        <tr><td>{FindingsSection.Status(life)}<td>{FindingLives.TitleOf(life.Signature)}<small>{life.System}</small>
+        <tr><td>{Status(life.Status)}<td>{FindingLives.TitleOf(life.Signature)}<small>{life.System}</small>
         <td>{life.FirstSeen:yyyy-MM-dd} to {life.LastSeen:yyyy-MM-dd}
         <small>in {life.Campaigns} campaign{(life.Campaigns == 1 ? "" : "s")}</small>
         <td>{Link($"{campaign.Path}/{CampaignPage.FileName}", campaign.Name)}
@@ -94,7 +91,7 @@ public static class StorePage
 
     private static Html Link(string path, string text) => Html.Of($"""<a href="{Address("files", path)}">{text}</a>""");
 
-    private static string Verdict(StoreEntry run) => run.Validity is { } validity ? $"{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}" : "–";
+    private static string Verdict(StoreEntry run) => run.Validity is { } validity ? VerdictWords.Label(validity) : "–";
 
     private static Html Choice(string name, string chosen, IEnumerable<string> choices) => Html.Of(
         $"""
@@ -112,6 +109,8 @@ public static class StorePage
 /// <param name="Text">A part of the name, time, seed or summary, or of a finding.</param>
 public sealed record StoreFilter(string Name = "", string Verdict = "", string Text = "")
 {
+    public static readonly string[] Verdicts = ["valid", "invalid", "unknown", "none"];
+
     public bool Takes(StoreEntry run) =>
         (Name.Length == 0 || run.Name == Name)
         && (Verdict.Length == 0 || WordOf(run) == Verdict)

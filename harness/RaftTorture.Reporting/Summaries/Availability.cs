@@ -10,10 +10,23 @@ public sealed record Availability(IReadOnlyList<Recovery> Recoveries, IReadOnlyL
 
     public static Availability Of(IReadOnlyList<OperationSpan> spans, IReadOnlyList<FaultPeriod> faults)
     {
-        var served = new Served(spans);
+        var ok = spans.Where(span => span.Outcome == Outcome.Ok).ToList(); // In the order in which they were sent.
+        var sentNs = ok.ConvertAll(span => span.Invoke.TimeNs);
+
+        // For each operation, the earliest end among it and those that were sent later.
+        var firstEndNs = ok.ConvertAll(span => span.Completion!.TimeNs);
+        for (var i = ok.Count - 2; i >= 0; i--)
+            firstEndNs[i] = Math.Min(firstEndNs[i], firstEndNs[i + 1]);
         return new Availability(
-            [.. faults.Select(fault => new Recovery(fault, served.AfterNs(fault.StartNs), served.AfterNs(fault.EndNs)))],
+            [.. faults.Select(fault => new Recovery(fault, ServedAfter(fault.StartNs), ServedAfter(fault.EndNs)))],
             [.. OutagesIn(spans).OrderByDescending(outage => outage.EndNs - outage.StartNs)]);
+
+        long? ServedAfter(long momentNs)
+        {
+            var place = sentNs.BinarySearch(momentNs);
+            var first = place < 0 ? ~place : place;
+            return first < ok.Count ? firstEndNs[first] - momentNs : null;
+        }
     }
 
     /// <summary>
@@ -32,34 +45,9 @@ public sealed record Availability(IReadOnlyList<Recovery> Recoveries, IReadOnlyL
             lastNs = okNs;
         }
     }
-
-    /// <summary>Finds the first ok operation that was sent after a moment.</summary>
-    private sealed class Served
-    {
-        private readonly long[] _sentNs;
-        private readonly long[] _firstEndNs;
-
-        public Served(IReadOnlyList<OperationSpan> spans)
-        {
-            var ok = spans.Where(span => span.Outcome == Outcome.Ok).ToArray(); // In the order in which they were sent.
-            _sentNs = [.. ok.Select(span => span.Invoke.TimeNs)];
-            _firstEndNs = [.. ok.Select(span => span.Completion!.TimeNs)];
-            for (var i = ok.Length - 2; i >= 0; i--)
-                _firstEndNs[i] = Math.Min(_firstEndNs[i], _firstEndNs[i + 1]);
-        }
-
-        /// <returns>The time from the moment to its end; null if there was none.</returns>
-        public long? AfterNs(long momentNs)
-        {
-            var place = Array.BinarySearch(_sentNs, momentNs);
-            var first = place < 0 ? ~place : place;
-            return first < _firstEndNs.Length ? _firstEndNs[first] - momentNs : null;
-        }
-    }
 }
 
 /// <summary>How soon requests succeeded again after a fault.</summary>
-/// <param name="Fault">The fault.</param>
 /// <param name="SinceStartNs">From the start of the fault to the end of the first ok operation that was sent after it; null if there was none.</param>
 /// <param name="SinceHealNs">The same from the end of the fault.</param>
 public sealed record Recovery(FaultPeriod Fault, long? SinceStartNs, long? SinceHealNs);

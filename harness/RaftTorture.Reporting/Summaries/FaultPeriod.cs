@@ -37,7 +37,6 @@ public sealed record FaultPeriod(FaultKind Kind, string Description, long StartN
     /// Every node is on one side of a partition. So it counts only if it lies between two of these nodes, leaves one of them
     /// without a majority, or has only links of one of them.
     /// </remarks>
-    /// <param name="all">All nodes of the cluster.</param>
     public bool Involves(IReadOnlyCollection<string> nodes, IReadOnlyCollection<string> all)
     {
         if (Links.Count == 0)

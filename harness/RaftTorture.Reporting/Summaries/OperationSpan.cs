@@ -28,7 +28,7 @@ public sealed record OperationSpan(HistoryEvent Invoke, HistoryEvent? Completion
     public long? LatencyNs => Completion?.TimeNs - Invoke.TimeNs;
 
     /// <summary>Pairs invocations with completions, in the order of invocation. Events of the nemesis are skipped.</summary>
-    public static IReadOnlyList<OperationSpan> Pair(IReadOnlyList<HistoryEvent> history)
+    public static List<OperationSpan> Pair(IReadOnlyList<HistoryEvent> history)
     {
         var spans = new List<OperationSpan>(history.Count / 2);
         var openAt = new Dictionary<ProcessId, int>();

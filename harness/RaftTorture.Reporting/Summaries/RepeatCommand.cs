@@ -62,7 +62,6 @@ public static class RepeatCommand
         return length < 0 ? (FromSources, For(record.Plan, "").TrimStart()) : (command[..length], command[(length + 1)..]);
     }
 
-    /// <param name="plan">The plan.</param>
     /// <param name="program"><see cref="FromSources"/>, <see cref="Installed"/>, or another command that starts the program.</param>
     /// <param name="more">Arguments that are not in the plan, such as the path of the node's program.</param>
     public static string For(Plan plan, string program, params IEnumerable<string> more)

@@ -8,7 +8,6 @@ namespace RaftTorture.Reporting.Summaries;
 /// <param name="Node">Of the nodes that repeated it, the one with the longest burst.</param>
 /// <param name="All">All its repetitions on that node.</param>
 /// <param name="Burst">The longest series of repetitions without a pause.</param>
-/// <param name="OtherNodes">The other nodes that repeated it.</param>
 public sealed partial record RepeatedLine(string Node, Repetitions All, Repetitions Burst, IReadOnlyList<string> OtherNodes)
 {
     /// <summary>A node must log a line this often.</summary>

@@ -3,14 +3,13 @@ using RaftTorture.Scenarios.Plans;
 namespace RaftTorture.Reporting.Summaries;
 
 /// <summary>Everything about a run that several sections of the report need, computed once.</summary>
-/// <param name="Record">The run.</param>
 /// <param name="Spans">Operations of clients, in the order of invocation.</param>
 /// <param name="Counts">Outcomes by kind of operation.</param>
 /// <param name="Faults">When each fault was active.</param>
 /// <param name="EndNs">The time of the last event, in nanoseconds since the start; at least 1.</param>
 public sealed record RunSummary(
     RunRecord Record,
-    IReadOnlyList<OperationSpan> Spans,
+    List<OperationSpan> Spans,
     IReadOnlyList<OutcomeCount> Counts,
     IReadOnlyList<FaultPeriod> Faults,
     long EndNs)

@@ -4,6 +4,7 @@ using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Summaries;
 
@@ -52,30 +53,31 @@ internal sealed class TestedSituations(IReadOnlyList<SituationCoverage> situatio
         + (TestedRules.Length == 0 ? "" : $", which test {TestedRules.Length} of {Rule.All.Length} rules of Raft");
 
     /// <summary>Named lines for the terminal and for Markdown.</summary>
-    public IEnumerable<(string Name, string Text)> Lines() =>
-    [
-        .. _built.Length == 0 ? [] : new[] { (Verb, string.Join(", ", _built.Select(each => $"{each.Name} ×{Count(each)}"))) },
-        .. TestedRules.Length == 0 ? [] : new[] { ("rules tested", string.Join(", ", TestedRules)) },
-        .. Missing().Select((missing, i) => (i == 0 ? "not set up" : "", $"{missing.Names}: {missing.Why}")),
-        .. OtherRules() is { } others ? new[] { ("other rules", others) } : [],
-    ];
+    public IEnumerable<(string Name, string Text)> Lines()
+    {
+        if (_built.Length > 0)
+            yield return (Verb, string.Join(", ", _built.Select(each => $"{each.Name} ×{Count(each)}")));
+        if (TestedRules.Length > 0)
+            yield return ("rules tested", string.Join(", ", TestedRules));
+        foreach (var (index, (names, why)) in Missing().Index())
+            yield return (index == 0 ? "not set up" : "", $"{names}: {why}");
+        if (OtherRules() is { } others)
+            yield return ("other rules", others);
+    }
 
     /// <summary>The situations that were built in a table, and beside it those that were not.</summary>
-    public Html Render(bool namesOtherRules = true) => Html.Of(
-        $"""
-        <div class="columns situations">
-          <table><thead><tr><th>situation</th><th>{Verb}</th><th>tests the rules</th></tr></thead>
-            <tbody>{_built.Select(Row)}</tbody></table>
-          <table><thead><tr><th>not set up</th><th>why, and what to do</th></tr></thead>
-            <tbody>{Missing().Select(missing => Html.Of($"<tr><td>{missing.Names}</td><td>{missing.Why}</td></tr>"))}</tbody></table>
-        </div>
-        {(namesOtherRules && OtherRules() is { } others ? Html.Of($"<p class=\"untested\">The rules {others}.</p>") : Html.Empty)}
-        """);
+    public Html Render(bool namesOtherRules = true)
+    {
+        var built = Table(null, ["situation", Verb, "tests the rules"], _built.Select(RowOf));
+        var missing = Table(null, ["not set up", "why, and what to do"], Missing().Select(each => Row(each.Names, each.Why)));
+        var others = namesOtherRules && OtherRules() is { } rules ? $"The rules {rules}." : null;
+        return Html.Of($"<div class=\"columns situations\">{built}{missing}</div>{Paragraph(others, "untested")}");
+    }
 
     private static int Count(SituationCoverage situation) => situation.Built ?? situation.Begun;
 
-    private static Html Row(SituationCoverage situation) =>
-        Html.Of($"<tr><td>{situation.Name}</td><td>{Count(situation):N0}</td><td>{situation.Rules.Select(RuleName)}</td></tr>");
+    private static Html RowOf(SituationCoverage situation) =>
+        Row(situation.Name, $"{Count(situation):N0}", situation.Rules.Select(RuleName));
 
     private static Html RuleName(string rule, int i) =>
         Html.Of($"""{(i == 0 ? "" : ", ")}<abbr title="{Rule.Find(rule)?.Statement}">{rule}</abbr>""");

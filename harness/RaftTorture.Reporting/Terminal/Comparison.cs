@@ -31,7 +31,7 @@ public static class Comparison
             yield return ($"  {part.Checker}", $"{VerdictWords.Word(part.Validity)}: {part.Summary}");
         yield return ("arguments", RepeatCommand.Parts(run).Arguments);
         yield return ("operations", $"{summary.Total.Ok:N0} ok, {summary.Total.Fail:N0} fail, {summary.Total.Info:N0} info");
-        var latencies = new Quantiles(summary.Spans.Where(span => span.Outcome == Outcome.Ok).Select(span => span.LatencyNs!.Value));
+        var latencies = Quantiles.OfOk(summary.Spans);
         if (!latencies.IsEmpty)
             yield return ("latency of ok", $"p50 {Duration.Of(latencies.At(0.5))}, p99 {Duration.Of(latencies.At(0.99))}, max {Duration.Of(latencies.At(1))}");
         yield return (

@@ -14,12 +14,9 @@ public static class ConsoleSummary
 {
     private const int NameWidth = 10;
 
-    private static readonly Style Dim = new(decoration: Decoration.Dim);
+    internal static readonly Style Dim = new(decoration: Decoration.Dim);
 
-    /// <param name="console">The terminal or file.</param>
-    /// <param name="record">The run.</param>
     /// <param name="runDirectory">The run directory, as it is to be shown.</param>
-    /// <param name="hasReport">Whether there is a report.html.</param>
     /// <param name="hasDetails">Whether to list each check, situation and kind of operation. Otherwise a valid run fits one screen.</param>
     /// <param name="findings">The folder with the failures as Markdown, as it is to be shown; null if there is none.</param>
     public static void Write(
@@ -49,8 +46,13 @@ public static class ConsoleSummary
 
         WriteLines(console, RunOverview.Lines(summary, sumsUpChecks: !hasDetails));
         WriteFindings(console, findings);
-        foreach (var (name, text) in Facts(summary, runDirectory, hasReport, hasDetails))
-            WriteFact(console, name, text);
+        if (hasDetails || !hasReport)
+            WriteFact(console, "history", Path.Combine(runDirectory, "history.jsonl"));
+        if (hasReport)
+            WriteFact(console, "report", Path.Combine(runDirectory, "report.html"));
+        WriteFact(console, "repeat", RepeatCommand.For(record));
+        if (record.Incidents is [{ Cause.Command: { } command }, ..])
+            WriteFact(console, "rule", command);
         WriteLastLine(console, record.Verdict, VerdictWords.LastLine(record));
     }
 
@@ -67,14 +69,14 @@ public static class ConsoleSummary
         var headline = summary is null ? Headline.Create(verdict, plan: null) : Headline.Create(summary.Record);
         if (summary?.Record.Incidents is [_, ..] incidents)
         {
-            console.Write(VerdictLine(verdict, headline.Lead));
+            console.Write(VerdictLine(verdict.Validity, headline.Lead));
             console.WriteLine();
             var log = headline.LogTail.Select((line, i) => (i == 0 ? "its log ends" : "", line));
             IncidentViews.Write(console, incidents, headline.Example is { } example ? log.Prepend(example) : log);
         }
         else
         {
-            console.Write(VerdictLine(verdict, $"{headline}"));
+            console.Write(VerdictLine(verdict.Validity, $"{headline}"));
         }
 
         var parts = (verdict.Parts.Count == 0 ? [verdict] : verdict.Parts)
@@ -110,18 +112,16 @@ public static class ConsoleSummary
         console.WriteLine();
     }
 
-    private static Paragraph VerdictLine(Verdict verdict, string headline) => new Paragraph()
-        .Append($"{VerdictWords.Symbol(verdict.Validity)} {VerdictWords.Word(verdict.Validity)}", StyleOf(verdict.Validity))
-        .Append($"  {VisibleText.Sentence(headline)}\n");
+    internal static Paragraph VerdictLine(Validity validity, string headline) =>
+        new Paragraph().Append(VerdictWords.Label(validity), StyleOf(validity)).Append($"  {VisibleText.Sentence(headline)}\n");
 
     private static Table CheckerTable(Verdict verdict, IEnumerable<Verdict> parts, IEnumerable<(string Check, string Why)> skipped)
     {
         var table = Plain("checker", "verdict", "why");
         foreach (var part in parts)
         {
-            var word = $"{VerdictWords.Symbol(part.Validity)} {VerdictWords.Word(part.Validity)}";
             var why = Headline.Repeats(part, verdict) ? "see above" : Headline.WithErrorLine(part);
-            table.AddRow(Words(part.Checker), new Text(word, StyleOf(part.Validity)), Words(why));
+            table.AddRow(Words(part.Checker), new Text(VerdictWords.Label(part.Validity), StyleOf(part.Validity)), Words(why));
         }
 
         foreach (var (check, why) in skipped)
@@ -138,15 +138,6 @@ public static class ConsoleSummary
             table.AddRow(Words(count.F), Words($"{count.Ok:#,0}"), Words($"{count.Fail:#,0}"), Words($"{count.Info:#,0}"));
         return table;
     }
-
-    private static IEnumerable<(string Name, string Text)> Facts(
-        RunSummary summary, string runDirectory, bool hasReport, bool hasDetails) =>
-    [
-        .. hasDetails || !hasReport ? [("history", Path.Combine(runDirectory, "history.jsonl"))] : Array.Empty<(string, string)>(),
-        .. hasReport ? [("report", Path.Combine(runDirectory, "report.html"))] : Array.Empty<(string, string)>(),
-        ("repeat", RepeatCommand.For(summary.Record)),
-        .. summary.Record.Incidents is [{ Cause.Command: { } command }, ..] ? [("rule", command)] : Array.Empty<(string, string)>(),
-    ];
 
     internal static void WriteFindings(IAnsiConsole console, string? folder)
     {

@@ -4,6 +4,7 @@ using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Violations;
 using Spectre.Console;
+using static RaftTorture.Reporting.Terminal.ConsoleSummary;
 
 namespace RaftTorture.Reporting.Terminal;
 
@@ -16,13 +17,10 @@ internal static class ViolationSummary
     /// <summary>The first violation is shown however large it is. Other large ones would only bury it.</summary>
     private const int MostOfOthers = 10;
 
-    private static readonly Style Dim = new(decoration: Decoration.Dim);
     private static readonly Style Wrong = new(Color.Red, decoration: Decoration.Bold);
     private static readonly Style Firm = new(decoration: Decoration.Bold);
 
     /// <summary>Explains the first violations of a verdict and its parts, and counts the others.</summary>
-    /// <param name="console">The terminal or file.</param>
-    /// <param name="verdict">The verdict.</param>
     /// <param name="summary">The run; null if there is only a history.</param>
     public static void Write(IAnsiConsole console, Verdict verdict, RunSummary? summary)
     {
@@ -63,9 +61,7 @@ internal static class ViolationSummary
 
     private static Table Core(IReadOnlyList<CoreRow> rows)
     {
-        var table = new Table().Border(TableBorder.Simple);
-        foreach (var column in new[] { "operation", "process", "start", "end", "role" })
-            table.AddColumn(new TableColumn(new Text(column, Dim)));
+        var table = Plain("operation", "process", "start", "end", "role");
         table.Columns[2].RightAligned();
         table.Columns[3].RightAligned();
         foreach (var row in rows)

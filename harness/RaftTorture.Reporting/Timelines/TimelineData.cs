@@ -1,7 +1,5 @@
 using System.Runtime.InteropServices;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
-using RaftTorture.Reporting.Charts;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Packing;
 using RaftTorture.Reporting.Summaries;

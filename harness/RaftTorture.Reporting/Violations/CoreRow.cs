@@ -26,9 +26,6 @@ public enum OperationRole
 /// </param>
 /// <param name="BeganNs">Nanoseconds after the first impossible event; usually negative.</param>
 /// <param name="EndedNs">The same; null if the operation had not ended by then.</param>
-/// <param name="Part">Its role.</param>
-/// <param name="Invocation">The event that started it.</param>
-/// <param name="Completion">The event that ended it.</param>
 public sealed record CoreRow(string Operation, string Process, long BeganNs, long? EndedNs, OperationRole Part, HistoryEvent Invocation, HistoryEvent? Completion)
 {
     /// <summary>The maximum number of operations to show: the impossible one, and those that started last.</summary>

@@ -7,8 +7,6 @@ namespace RaftTorture.Reporting.Violations;
 internal static class FaultWords
 {
     /// <summary>Describes what a fault did while it was active.</summary>
-    /// <param name="fault">The fault.</param>
-    /// <param name="all">The names of all nodes.</param>
     public static string Of(FaultPeriod fault, IReadOnlyCollection<string> all)
     {
         var (nodes, details) = (NodesOf(fault), fault.ShortDescription);

@@ -58,10 +58,12 @@ public sealed record Headline(string Lead, (string Which, string Sentence)? Exam
         part.Validity == whole.Validity && whole.Summary.Contains(part.Summary, StringComparison.Ordinal);
 
     /// <summary>Returns the headline as one line.</summary>
-    public override string ToString() =>
-        Lead + (Example is var (which, sentence) ? $"; {which}: {sentence}" : "")
-        + (LogTail.Count > 1 && ErrorLine is { } error ? $"; it logged: {LoggedError.Readable(error)}"
-            : LogTail.Count == 0 ? "" : $"; {LoggedError.QuoteTail(LogTail.Select(LoggedError.Readable))}");
+    public override string ToString() => Lead + (Example is var (which, sentence) ? $"; {which}: {sentence}" : "") + LogTail.Count switch
+    {
+        0 => "",
+        > 1 when ErrorLine is { } error => $"; it logged: {LoggedError.Readable(error)}",
+        _ => $"; {LoggedError.QuoteTail(LogTail.Select(LoggedError.Readable))}",
+    };
 
     /// <summary>
     /// Returns the chain from an invalid verdict down to the part that decided it. Each step takes the invalid part with the same summary,

@@ -11,7 +11,6 @@ namespace RaftTorture.Reporting.Violations;
 
 /// <summary>The response that makes a run invalid.</summary>
 /// <param name="Asked">Its request.</param>
-/// <param name="Answer">The response.</param>
 /// <param name="Other">The response of another node that it contradicts, if the checker names one without explaining the violation.</param>
 public sealed record WrongAnswer(HistoryEvent Asked, HistoryEvent Answer, HistoryEvent? Other = null)
 {
