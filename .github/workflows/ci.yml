@@ -28,7 +28,7 @@ jobs:
       - name: Prepare the kernel
         run: |
           sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-          sudo modprobe -a br_netfilter nf_tables nfnetlink_queue nft_queue loop xfs
+          sudo modprobe -a br_netfilter nf_tables nfnetlink_queue nft_queue loop
       # Some tests give up root's privileges, and must still reach the checkout in the runner's home.
       - run: chmod o+rx "$HOME"
       - if: ${{ inputs.seed }}

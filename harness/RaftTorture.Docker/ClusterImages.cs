@@ -6,12 +6,12 @@ using RaftTorture.Docker.Compose;
 using RaftTorture.Docker.Disks;
 using RaftTorture.Docker.Images;
 using RaftTorture.Docker.Leftovers;
+using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 using RaftTorture.Systems.Described;
 using RaftTorture.Systems.Reference;
-using RaftTorture.Worlds;
 
 namespace RaftTorture.Docker;
 
@@ -128,8 +128,7 @@ internal sealed record ClusterImages(string Image, NodeProgram? Other, SystemFac
             .WithCommand("--help")
             .WithCreateParameterModifier(create => (create.Image, create.HostConfig!.NetworkMode) = (image, "none"))
             .Build();
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        timeout.CancelAfter(HelpTimeout);
+        using var timeout = cancellation.WithTimeout(HelpTimeout);
         try
         {
             await container.LaunchAsync(timeout.Token);

@@ -26,7 +26,7 @@ namespace RaftTorture.Docker;
 /// <param name="engine">The engine. It is disposed with this world.</param>
 /// <param name="kernel">The kernel of the engine's machine. It is disposed with this world.</param>
 /// <param name="labels">The labels for everything that is created in the engine.</param>
-internal abstract class ContainerWorld(ContainerEngine engine, IKernel kernel, RunLabels labels, ContainerWorldOptions options) : IWorld
+internal abstract class ContainerWorld(ContainerEngine engine, IKernel kernel, RunLabels labels, DockerWorldOptions options) : IWorld
 {
     private readonly ConcurrentQueue<string> _notices = new(options.Notices);
     private readonly ConcurrentDictionary<string, ContainerProcess> _processes = new();
@@ -49,18 +49,20 @@ internal abstract class ContainerWorld(ContainerEngine engine, IKernel kernel, R
 
     protected RunLabels Labels => labels;
 
+    protected DockerWorldOptions Options => options;
+
     public void LogTo(Action<string> write) => engine.Log = new LineLogger(write);
 
     public abstract Task PrepareAsync(CancellationToken cancellation);
 
-    public abstract Task<IWorldProcess> LaunchAsync(
+    public abstract Task<INodeProcess> LaunchAsync(
         NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation);
 
     public INodeDisk DiskOf(NodeEndpoint node) => _disks[node.Node];
 
     public virtual FaketimePlace? FaketimeOf(string node) => null;
 
-    public Task<long?> LimitMemoryAsync(IWorldProcess process, long? bytes, CancellationToken cancellation)
+    public Task LimitMemoryAsync(string node, INodeProcess process, long? bytes, CancellationToken cancellation)
     {
         var container = ((ContainerProcess)process).Container;
         _limited[container] = bytes is not null;
@@ -112,8 +114,25 @@ internal abstract class ContainerWorld(ContainerEngine engine, IKernel kernel, R
         finally
         {
             await _forgotten.CancelAsync();
-            await DismantleAsync();
+            await DismantleAsync(engine, kernel, labels);
             _forgotten.Dispose();
+        }
+    }
+
+    /// <summary>
+    /// Removes everything of the run. The kernel services end first, because they may use the volumes' devices. The rest is found by label,
+    /// so that half-created resources are removed too.
+    /// </summary>
+    public static async Task DismantleAsync(ContainerEngine engine, IKernel? kernel, RunLabels labels)
+    {
+        try
+        {
+            await (kernel?.DisposeAsync() ?? ValueTask.CompletedTask);
+        }
+        finally
+        {
+            using (engine)
+                await DockerLeftovers.RemoveAsync(engine, labels);
         }
     }
 
@@ -172,7 +191,7 @@ internal abstract class ContainerWorld(ContainerEngine engine, IKernel kernel, R
     }
 
     /// <summary>Starts the last container of a node again.</summary>
-    protected async Task<IWorldProcess> RestartAsync(NodeEndpoint node, NodeLog log, CancellationToken cancellation)
+    protected async Task<INodeProcess> RestartAsync(NodeEndpoint node, NodeLog log, CancellationToken cancellation)
     {
         var container = _processes[node.Node].Container;
         if (_limited.TryRemove(container, out var isLimited) && isLimited)
@@ -195,7 +214,7 @@ internal abstract class ContainerWorld(ContainerEngine engine, IKernel kernel, R
 
     /// <summary>Registers a started container as the process of a node, and follows its output.</summary>
     /// <param name="output">Its output since the start; null to read the engine's log.</param>
-    protected async Task<IWorldProcess> FollowAsync(
+    protected async Task<INodeProcess> FollowAsync(
         NodeEndpoint node, string container, NodeLog log, MultiplexedStream? output, CancellationToken cancellation)
     {
         var inspected = await engine.Api.Containers.InspectContainerAsync(container, cancellation);
@@ -244,23 +263,6 @@ internal abstract class ContainerWorld(ContainerEngine engine, IKernel kernel, R
         catch (Exception ended) when (ended.IsOfEngine())
         {
             // The container has just exited by itself, or the engine is gone. The removal that follows reports a missing engine.
-        }
-    }
-
-    /// <summary>
-    /// Removes everything of the run. The kernel services end first, because they may use the volumes' devices. The rest is found by label,
-    /// so that half-created resources are removed too.
-    /// </summary>
-    private async Task DismantleAsync()
-    {
-        try
-        {
-            await kernel.DisposeAsync();
-        }
-        finally
-        {
-            using (engine)
-                await DockerLeftovers.RemoveAsync(engine, labels);
         }
     }
 }

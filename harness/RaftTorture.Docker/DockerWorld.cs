@@ -8,7 +8,6 @@ using RaftTorture.Linux;
 using RaftTorture.Linux.Clocks.Faketime;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Systems;
-using RaftTorture.Worlds;
 using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Docker;
@@ -17,34 +16,30 @@ namespace RaftTorture.Docker;
 /// The <c>docker</c> world. Each node is a container with a fixed address on a private bridge, and with the node's volume.
 /// </summary>
 /// <remarks>A node gets a new container only if a start needs another image or command line.</remarks>
-internal sealed class DockerWorld : ContainerWorld
+internal sealed class DockerWorld(ContainerEngine engine, IKernel kernel, RunLabels labels, DockerWorldOptions options)
+    : ContainerWorld(engine, kernel, labels, options)
 {
     private static readonly TimeSpan EndInterval = TimeSpan.FromMilliseconds(100);
-
-    private readonly DockerWorldOptions _options;
 
     /// <summary>For each node, the image and the command line of its container.</summary>
     private readonly ConcurrentDictionary<string, string?[]> _commands = new();
     private NodeContainerFactory? _containers;
     private int _launches;
 
-    public DockerWorld(ContainerEngine engine, IKernel kernel, RunLabels labels, DockerWorldOptions options)
-        : base(engine, kernel, labels, options) => _options = options;
-
     public override async Task PrepareAsync(CancellationToken cancellation)
     {
-        if (_options.Nodes.Length > Subnet.Room)
-            throw new ClusterException($"{_options.Nodes.Length} nodes do not fit into one network of containers: at most {Subnet.Room}");
+        if (Options.Nodes.Length > Subnet.Room)
+            throw new ClusterException($"{Options.Nodes.Length} nodes do not fit into one network of containers: at most {Subnet.Room}");
         try
         {
             var nodeReach = await NodeReach.FindAsync(Engine.Endpoint, Kernel, cancellation);
-            var network = ClusterNetwork.CreateAsync(Engine, nodeReach, _options.Template.PublishesPorts(), Labels, cancellation);
-            var ports = nodeReach.ReserveAsync(Kernel, _options.Nodes.Length, _options.ServedPorts, cancellation);
+            var network = ClusterNetwork.CreateAsync(Engine, nodeReach, Options.Template.PublishesPorts(), Labels, cancellation);
+            var ports = nodeReach.ReserveAsync(Kernel, Options.Nodes.Length, Options.ServedPorts, cancellation);
             var sysctls = TcpRetrySettings.SysctlsAsync(Kernel, cancellation);
             await Task.WhenAll(network, ports, sysctls, MakeDisksAsync(cancellation));
-            _containers = new NodeContainerFactory(Engine, await network, Labels, await sysctls, _options);
-            Endpoints = [.. _options.Nodes.Zip(await ports).Select((each, index) =>
-                new NodeEndpoint(each.First, _containers.Network.Subnet.AddressOf(index), _options.Data.Path) { Published = each.Second })];
+            _containers = new NodeContainerFactory(Engine, await network, Labels, await sysctls, Options);
+            Endpoints = [.. Options.Nodes.Zip(await ports).Select((each, index) =>
+                new NodeEndpoint(each.First, _containers.Network.Subnet.AddressOf(index), Options.Data.Path) { Published = each.Second })];
             if (nodeReach is NodeReach.Published { Notice: var notice })
                 Notice(notice);
         }
@@ -54,11 +49,13 @@ internal sealed class DockerWorld : ContainerWorld
         }
     }
 
-    public override async Task<IWorldProcess> LaunchAsync(
+    public override async Task<INodeProcess> LaunchAsync(
         NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation)
     {
-        var (image, program) = isOtherVersion ? _options.Other ?? throw NoOther()
-            : new NodeProgram(launch.IsOfSecondVersion ? _options.Other!.Image : _options.Image, launch.Program);
+        if (isOtherVersion && Options.Other is null)
+            throw new ClusterException("there is no other version to start a node from: name one with --other-node-image");
+        var image = isOtherVersion || launch.IsOfSecondVersion ? Options.Other!.Image : Options.Image;
+        var program = isOtherVersion ? Options.Other!.Program : launch.Program;
         string?[] command = [image, .. program, .. launch.Arguments, launch.Directory, .. launch.Environment.Select(each => $"{each}")];
         try
         {
@@ -74,7 +71,7 @@ internal sealed class DockerWorld : ContainerWorld
                 await Engine.RemoveContainerAsync(before, cancellation);
             }
 
-            var container = await StartNewAsync(node, image, WithFaketime(node.Node, launch) with { Program = program }, cancellation);
+            var container = await StartNewAsync(node, image, launch with { Program = program }, cancellation);
             _commands[node.Node] = command;
             return await FollowAsync(node, container, log, output: null, cancellation);
         }
@@ -84,18 +81,19 @@ internal sealed class DockerWorld : ContainerWorld
         }
     }
 
-    public override FaketimePlace? FaketimeOf(string node) => _options.Faketime is null ? null : NodeContainerFactory.FaketimePlace;
+    public override FaketimePlace? FaketimeOf(string node) => Options.Faketime is null ? null : NodeContainerFactory.FaketimePlace;
 
     /// <returns>The id of the container.</returns>
     private async Task<string> StartNewAsync(NodeEndpoint node, string image, NodeLaunch launch, CancellationToken cancellation)
     {
         var containers = _containers ?? throw new InvalidOperationException("the world is not prepared");
         var name = $"{Labels.Prefix}-{node.Node}-{Interlocked.Increment(ref _launches)}";
+        launch = FaketimeOf(node.Node) is { } place ? launch.With(place.Environment) : launch;
         var container = containers.Of(name, image, node, launch, VolumeOf(node.Node));
 
         // This event is Testcontainers' only hook between the creation and the start.
         container.Created += (_, _) => Task.Run(() => PrepareDataAsync(name, cancellation), cancellation).GetAwaiter().GetResult();
-        var publishesPorts = node.Published is not null || _options.Template.PublishesPorts();
+        var publishesPorts = node.Published is not null || Options.Template.PublishesPorts();
         await (publishesPorts ? StartPublishedAsync(container, name, cancellation) : container.LaunchAsync(cancellation));
         containers.Network.DemandReach(Engine);
         return container.Id;
@@ -133,8 +131,4 @@ internal sealed class DockerWorld : ContainerWorld
 
         static Dictionary<string, bool> Only(string value) => new() { [value] = true };
     }
-
-    private NodeLaunch WithFaketime(string node, NodeLaunch launch) => FaketimeOf(node) is { } place ? launch.With(place.Environment) : launch;
-
-    private static ClusterException NoOther() => new("there is no other version to start a node from: name one with --other-node-image");
 }

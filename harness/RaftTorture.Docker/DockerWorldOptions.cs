@@ -1,12 +1,11 @@
 using System.Collections.Immutable;
-using System.Diagnostics.CodeAnalysis;
 using DotNet.Testcontainers.Builders;
 using RaftTorture.Docker.Disks;
 
 namespace RaftTorture.Docker;
 
 /// <summary>The options of a cluster in containers, whether the harness or Compose creates them.</summary>
-internal record ContainerWorldOptions
+internal sealed record DockerWorldOptions
 {
     public ImmutableArray<string> Nodes { get; init; } = ["n1", "n2", "n3", "n4", "n5"];
 
@@ -32,20 +31,8 @@ internal record ContainerWorldOptions
 
     /// <summary>Notices for the user that are known already.</summary>
     public IReadOnlyList<string> Notices { get; init; } = [];
-}
 
-/// <summary>The options of a cluster whose containers the harness creates.</summary>
-internal sealed record DockerWorldOptions : ContainerWorldOptions
-{
-    public DockerWorldOptions()
-    {
-    }
-
-    [SetsRequiredMembers]
-    public DockerWorldOptions(ContainerWorldOptions common, string image)
-        : base(common) => Image = image;
-
-    /// <summary>The image of the nodes. The engine must have it.</summary>
+    /// <summary>The image of the nodes, which the engine must have. Compose uses neither this nor the options after it.</summary>
     public required string Image { get; init; }
 
     /// <summary>The user of the nodes; null for that of the image.</summary>

@@ -18,14 +18,8 @@ namespace RaftTorture.Docker;
 /// with it.
 /// </summary>
 /// <remarks>The helper container is running. The cluster takes everything over; without a cluster, disposal removes it.</remarks>
-public sealed class PreparedDocker : IAsyncDisposable
+public static class PreparedDocker
 {
-    private readonly ContainerEngine _engine;
-    private readonly HelperContainer _helper;
-    private bool _isTaken;
-
-    private PreparedDocker(ContainerEngine engine, HelperContainer helper) => (_engine, _helper) = (engine, helper);
-
     /// <summary>Connects to the engine, finds or builds the images, starts the helper container, cleans up after killed runs, and tries the plan's faults.</summary>
     /// <param name="system">The system to test; null for the reference node.</param>
     /// <param name="nodes">The programs or images of the reference nodes.</param>
@@ -49,17 +43,17 @@ public sealed class PreparedDocker : IAsyncDisposable
         {
             var engine = await ContainerEngine.ConnectAsync(cancellation);
             var labels = RunLabels.Create();
+            HelperContainer? helper = null;
             try
             {
                 var images = await FindImagesAsync(engine, labels);
-                var helper = await HelperContainer.StartAsync(engine, new HelperSpec($"{labels.Prefix}-helper", labels.All), cancellation);
+                helper = await HelperContainer.StartAsync(engine, new HelperSpec($"{labels.Prefix}-helper", labels.All), cancellation);
                 return await ProbeAsync(plan, engine, labels, images, helper, cancellation);
             }
             catch
             {
                 // After a cancellation, the engine may still have created what was requested.
-                using (engine)
-                    await DockerLeftovers.RemoveAsync(engine, labels);
+                await ContainerWorld.DismantleAsync(engine, helper, labels);
                 throw;
             }
         }
@@ -74,66 +68,42 @@ public sealed class PreparedDocker : IAsyncDisposable
             : ClusterImages.FindAsync(engine, template, system, labels, cancellation);
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        if (_isTaken)
-            return;
-        _isTaken = true;
-        using (_engine)
-            await _helper.DisposeAsync();
-    }
-
     private static async Task<PreparedWorld> ProbeAsync(
-        Plan plan, ContainerEngine engine, RunLabels labels, ClusterImages programs, HelperContainer helper, CancellationToken cancellation)
+        Plan plan, ContainerEngine engine, RunLabels labels, ClusterImages images, HelperContainer helper, CancellationToken cancellation)
     {
-        try
-        {
-            var sweep = EngineSweep.EndAsync(engine, helper, cancellation);
-            var whyNoFaketime = programs.Compose is null ? null : "which a Compose file does not load";
-            var machine = WorldAbilities.ProbeAsync(plan, programs.System, helper, cancellation, whyNoFaketime);
-            await Task.WhenAll(sweep, machine);
-            var abilities = (await machine).Except(FaultKind.Memory, await new MemoryLimit(engine, helper.Id).WhyNotAsync(cancellation));
-            abilities = abilities.InContainers(hasData: programs.Data is not null, isCompose: programs.Compose is not null);
-            return new PreparedDocker(engine, helper).WorldFor(plan, labels, programs, abilities, await sweep);
-        }
-        catch
-        {
-            await helper.DisposeAsync();
-            throw;
-        }
-    }
+        var sweep = EngineSweep.EndAsync(engine, helper, cancellation);
+        var whyNoFaketime = images.Compose is null ? null : "which a Compose file does not load";
+        var machine = WorldAbilities.ProbeAsync(plan, images.System, helper, cancellation, whyNoFaketime);
+        await Task.WhenAll(sweep, machine);
+        var abilities = (await machine).Except(FaultKind.Memory, await new MemoryLimit(engine, helper.Id).WhyNotAsync(cancellation));
+        abilities = abilities.InContainers(hasData: images.Data is not null, isCompose: images.Compose is not null);
+        string[] notices = [.. images.Notices.Append(helper.Notice).OfType<string>(), .. await sweep];
+        var world = PreparedWorld.For(
+            plan, images.System, abilities, CreateWorld, () => ContainerWorld.DismantleAsync(engine, helper, labels));
+        return world with { Node = images.Image };
 
-    private PreparedWorld WorldFor(Plan plan, RunLabels labels, ClusterImages images, WorldAbilities abilities, IReadOnlyList<string> swept)
-    {
-        return PreparedWorld.For(plan, images.System, abilities, CreateWorld) with { Node = images.Image, Owned = this };
-
-        ContainerWorld CreateWorld(ISystem system, string runDirectory, string runId)
+        ContainerWorld CreateWorld(ClusterSetup setup)
         {
-            if (_isTaken)
-                throw new InvalidOperationException("a prepared docker world is for one cluster");
-            _isTaken = true;
-            var common = new ContainerWorldOptions
+            var options = new DockerWorldOptions
             {
                 Nodes = plan.Nodes,
-                RunDirectory = runDirectory,
-                ServedPorts = system.ServedPorts,
+                RunDirectory = setup.RunDirectory,
+                ServedPorts = setup.System.ServedPorts,
                 Data = images.Data ?? DataLayout.Default,
                 AttacksData = images.Settings is not null && abilities.HasAny(WorldAbilities.DataFaults),
                 DiskImages = HelperSpec.Disks,
                 DiskBytes = (long)images.System.DiskSizeMib << 20,
-                FiltersBridge = plan.LatencyMs > 0
-                    || NemesisCatalog.Kinds(plan).Any(kind => kind is FaultKind.Partition or FaultKind.Packet),
-                Notices = [.. images.Notices, .. _helper.Notice is { } notice ? [notice] : Array.Empty<string>(), .. swept],
-            };
-            if (images.Compose is { } project)
-                return new ComposeWorld(_engine, _helper, labels, common, project);
-            return new DockerWorld(_engine, _helper, labels, new DockerWorldOptions(common, images.Image)
-            {
+                FiltersBridge = plan.LatencyMs > 0 || setup.HasNetworkFaults,
+                Notices = notices,
+                Image = images.Image,
                 User = images.Settings?.User,
                 Other = images.Other,
                 Template = images.Template,
                 Faketime = abilities.Faketime,
-            });
+            };
+            return images.Compose is { } project
+                ? new ComposeWorld(engine, helper, labels, options, project)
+                : new DockerWorld(engine, helper, labels, options);
         }
     }
 }

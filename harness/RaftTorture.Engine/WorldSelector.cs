@@ -7,7 +7,6 @@ using RaftTorture.Systems.Reference;
 using RaftTorture.Worlds;
 using RaftTorture.Worlds.Local;
 using RaftTorture.Worlds.Lockstep;
-using RaftTorture.Worlds.Loopback;
 using RaftTorture.Worlds.Maelstrom;
 using RaftTorture.Worlds.Netns;
 using RaftTorture.Worlds.Ssh;
@@ -70,7 +69,7 @@ public static class WorldSelector
             WorldCatalog.Ssh => await SshWorld.OpenAsync(plan, system, node, cancellationToken),
             WorldCatalog.Netns => await NetnsWorld.OpenAsync(plan, await SystemAsync(), programs.OtherLocated, cancellationToken),
             WorldCatalog.Lockstep => await LockstepWorld.OpenAsync(plan, await SystemAsync(), Export(), cancellationToken),
-            _ => await OpenLocalAsync(plan, await SystemAsync(), cancellationToken),
+            _ => await LocalWorld.OpenAsync(plan, await SystemAsync(), cancellationToken),
         };
         return world with { Node = node };
 
@@ -79,12 +78,4 @@ public static class WorldSelector
 
         async Task<SystemFactory> SystemAsync() => system ?? await SystemCatalog.ReferenceAsync(node);
     }
-
-    /// <summary>
-    /// Nodes that can share an address get a proxy for each link. Others need a loopback address each, and have no network faults.
-    /// </summary>
-    private static async Task<PreparedWorld> OpenLocalAsync(Plan plan, SystemFactory system, CancellationToken cancellationToken) =>
-        await system.AskAsync(plan, made => Task.FromResult(made.CanShareAddress))
-            ? await LocalWorld.OpenAsync(plan, system, cancellationToken)
-            : await LoopbackWorld.OpenAsync(plan, system, cancellationToken);
 }

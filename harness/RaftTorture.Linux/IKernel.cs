@@ -68,6 +68,37 @@ internal abstract record KernelRequest<TReply> : KernelRequest
     protected abstract Task<TReply> PerformAsync(KernelServices services, CancellationToken cancellation);
 }
 
+/// <summary>A synchronous request.</summary>
+internal abstract record KernelQuery<TReply> : KernelRequest<TReply>
+    where TReply : notnull
+{
+    protected abstract TReply Answer(KernelServices services);
+
+    protected sealed override Task<TReply> PerformAsync(KernelServices services, CancellationToken cancellation) =>
+        Task.FromResult(Answer(services));
+}
+
+/// <summary>Finds out whether a machine supports something by trying it.</summary>
+internal abstract record KernelTrial : KernelRequest<Ability>
+{
+    /// <returns>The mechanism that works.</returns>
+    protected abstract Task<string> TryAsync(KernelServices services, CancellationToken cancellation);
+
+    protected abstract string RemedyFor(string failure);
+
+    protected sealed override async Task<Ability> PerformAsync(KernelServices services, CancellationToken cancellation)
+    {
+        try
+        {
+            return new Ability(true, await TryAsync(services, cancellation));
+        }
+        catch (Exception refused) when (refused is KernelException or IOException or UnauthorizedAccessException)
+        {
+            return Ability.Missing(refused.Message, RemedyFor(refused.Message));
+        }
+    }
+}
+
 /// <summary>A synchronous request that returns nothing.</summary>
 internal abstract record KernelCommand : KernelRequest<EmptyReply>
 {

@@ -56,8 +56,7 @@ public static class ExternalProgram
     public static async Task<CommandResult> TryRunAsync(
         IReadOnlyList<string> command, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(timeout);
+        using var limit = cancellationToken.WithTimeout(timeout);
         try
         {
             var (code, output, errors) = await RunAsync(StartInfo(command), null, limit.Token).ConfigureAwait(false);

@@ -103,8 +103,7 @@ internal sealed class OperatorSmokeTest(ICluster cluster, TimeSpan timeLimit, bo
         await using var client = new FailoverClient(cluster, new ProcessId(0), cluster.Nodes[0]);
         for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < timeLimit / 2; client.MoveOn())
         {
-            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-            deadline.CancelAfter(timeLimit / 10);
+            using var deadline = cancellation.WithTimeout(timeLimit / 10);
             if (await client.InvokeAsync(new(Functions.Write, Key, Value.Of($"{++_writes}-load")), deadline.Token) is Completion.Ok)
                 return;
             await Task.Delay(WriteInterval, cancellation);

@@ -125,7 +125,7 @@ internal sealed class Runner : IDisposable
             cluster.SummarizeNetwork(recorder.Snapshot().Count(e => e.Type == EventType.Invoke)),
         ];
         await recorder.DisposeAsync(); // The verdict must not rest on a history that is not on the disk.
-        journal.Directory.WriteLogs(runner._logs);
+        journal.Directory.TryAppend(journal.Directory.CommittedLogs, runner._logs);
         var coverage = runner._schedule.Value.Coverage([.. journal.Receipts], cluster.WhyUnsupported);
         var untested = allowsStaleReads ? StaleReadPromise.WaivedRules : [];
         return new RunEvidence(recorder.Snapshot(), [.. journal.Receipts], [.. witnessed.OfType<Verdict>()], runner._logs)

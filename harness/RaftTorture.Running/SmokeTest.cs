@@ -157,8 +157,7 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         Operation operation, CancellationToken cancellation)
     {
         var leader = (await cluster.ObserveAsync(cancellation)).Where(status => status.IsLeader).MaxBy(status => status.Term)?.Node;
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        timeout.CancelAfter(timeLimit / 8);
+        using var timeout = cancellation.WithTimeout(timeLimit / 8);
         return await Task.WhenAll(cluster.Nodes.OrderBy(node => node != leader).Select(async (node, number) =>
         {
             await using var client = cluster.OpenDirectClient(new ProcessId(number + 1), node);
@@ -227,8 +226,7 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         if (_absent is null || !_hasWritten || ways.LastOrDefault(way => cluster.WhyUnsupported(way.Kind) is null) is not { } stop)
             return null;
         await cluster.ApplyAsync(stop, cancellation); // It is the last step, and taking the cluster down heals it.
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        timeout.CancelAfter(timeLimit / 8);
+        using var timeout = cancellation.WithTimeout(timeLimit / 8);
         await using var client = cluster.OpenClient(new ProcessId(0), First);
         string? remedy = null;
         while (remedy is null && !timeout.IsCancellationRequested)
@@ -261,8 +259,7 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
                 return null;
         }
 
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        timeout.CancelAfter(timeLimit / 8);
+        using var timeout = cancellation.WithTimeout(timeLimit / 8);
         await using var client = new FailoverClient(cluster, new ProcessId(0), First);
         for (var (reads, hasSeenNext) = (0, false); reads < MaxRereads && !timeout.IsCancellationRequested && !_hasUnstableValues; reads++)
         {
@@ -299,8 +296,7 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         TimeSpan? staleLimit = null)
     {
         var start = Stopwatch.GetTimestamp();
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        timeout.CancelAfter(limit ?? timeLimit);
+        using var timeout = cancellation.WithTimeout(limit ?? timeLimit);
         var first = operation.F != Functions.Read && node == First ? _writer ?? node : node;
         await using var client = new FailoverClient(cluster, new ProcessId(0), first);
         Completion? actual = null;
@@ -389,8 +385,7 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
     {
         if (!cluster.HasLocalReads || !_hasWritten)
             return null;
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        timeout.CancelAfter(timeLimit / 4);
+        using var timeout = cancellation.WithTimeout(timeLimit / 4);
         var (expected, words) = (new Completion.Ok(written), (string?)null);
         for (var attempt = 0; words is null || !timeout.IsCancellationRequested; attempt++)
         {

@@ -2,7 +2,6 @@ using RaftTorture.Linux;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 using RaftTorture.Worlds.Faults;
 using RaftTorture.Worlds.Network;
@@ -24,51 +23,37 @@ internal interface IInjector
 internal interface IFaultReapplier
 {
     /// <summary>Called after a node was started, before it is ready.</summary>
-    Task LaunchedAsync(IWorldNode node, CancellationToken cancellation);
+    Task LaunchedAsync(INode node, CancellationToken cancellation);
 }
 
 /// <summary>What injectors are created from.</summary>
-internal sealed record InjectorContext(IWorld World, ISystem System, IReadOnlyDictionary<string, IWorldNode> Nodes, IStarter Starter, SeededRandom SeededRandom)
+internal sealed record InjectorContext(ClusterSetup Setup, IWorld World, IReadOnlyDictionary<string, INode> Nodes, IStarter Starter)
 {
-    /// <summary>The latency of every link between nodes.</summary>
-    public LinkLatency Latency { get; init; }
-
-    public OperationSettings Operations { get; init; } = new();
+    public ISystem System => Setup.System;
 
     public IKernel Kernel => World.Kernel;
 
-    public ShutdownInjector Shutdowns => new(Kernel, Operations);
+    public ShutdownInjector Shutdowns => new(Kernel, Setup.Operations);
 
     /// <summary>The links between nodes. All injectors share one instance, because partitions and packet faults affect each other's probes.</summary>
-    public KernelNetwork Network => field ??= new KernelNetwork(World.Kernel, Nodes, System.PeerPort, unchecked((long)SeededRandom.Fork("packets").Bits()), Latency);
-
-    /// <summary>Replaces a node by one with an empty disk.</summary>
-    public Replacement Replacement => new(Nodes, World.DiskOf, Starter, Membership);
+    public KernelNetwork Network => field ??= new(Kernel, Nodes, System.PeerPort, PacketSeed, LinkLatency.Of(Setup.Plan));
 
     /// <summary>Removes and adds members. All injectors share one instance, because it knows which removals were asked for.</summary>
-    public MembershipInjector Membership => field ??= new(AnyNodes, Rules);
+    public MemberChanger Members => field ??= new(Nodes, Rules);
+
+    public MembershipInjector Membership => new(Nodes, World.DiskOf, Starter, Members);
 
     /// <summary>All injectors share one instance, because it learns how long a snapshot takes.</summary>
-    public SnapshotInjector Snapshots => field ??= new(MaxEffectDelay);
+    public SnapshotInjector Snapshots => field ??= new(Nodes, MaxEffectDelay);
 
     /// <summary>
     /// How long the effect of a request may take. It is zero in lockstep, where the nodes' clocks are frozen and waiting cannot help.
     /// </summary>
     public TimeSpan MaxEffectDelay => World.Steps is null && System is IOperatedSystem operated ? operated.MaxEffectDelay : TimeSpan.Zero;
 
-    /// <summary>The same nodes by their common interface, for injectors that work in every world.</summary>
-    public IReadOnlyDictionary<string, INode> AnyNodes => Nodes.ToDictionary(node => node.Key, INode (node) => node.Value);
-
-    /// <summary>Whether a removed member can only return as a new one.</summary>
-    public bool IsRemovalForGood => Rules.IsForGood;
-
     private MembershipBehavior Rules => (System as IOperatedSystem)?.Members ?? MembershipBehavior.Usual;
 
-    /// <exception cref="ArgumentException">The cluster has no such node.</exception>
-    public IWorldNode Named(string id) => Nodes.TryGetValue(id, out var node) ? node : throw new ArgumentException($"the cluster has no node {id}");
-
-    /// <inheritdoc cref="Named(string)"/>
-    public IWorldNode[] Named(IReadOnlyList<string> ids) => [.. ids.Select(Named)];
+    private long PacketSeed => unchecked((long)new SeededRandom(Setup.Plan.Seed).Fork("injectors").Fork("packets").Bits());
 }
 
 /// <summary>Starts nodes, for faults that involve restarts.</summary>
@@ -76,13 +61,13 @@ internal interface IStarter
 {
     /// <summary>Starts a stopped node. Returns when its process runs.</summary>
     /// <exception cref="Running.Clusters.ClusterException">The node cannot be started.</exception>
-    Task LaunchAsync(IWorldNode node, StartHow how, CancellationToken cancellation);
+    Task LaunchAsync(INode node, StartHow how, CancellationToken cancellation);
 
     /// <summary>Waits until the started node is ready.</summary>
     /// <returns>The time since the call.</returns>
     /// <exception cref="Running.Clusters.ClusterException">The node exited, or was not ready in time. The message contains the end of its
     /// log.</exception>
-    Task<TimeSpan> BecomeReadyAsync(IWorldNode node, CancellationToken cancellation);
+    Task<TimeSpan> BecomeReadyAsync(INode node, CancellationToken cancellation);
 }
 
 /// <summary>How to start a node. Values also apply to later starts of the node.</summary>

@@ -2,11 +2,10 @@ using System.Collections.Immutable;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Clocks.Faketime;
 using RaftTorture.Linux.Disks;
-using RaftTorture.Linux.Processes;
+using RaftTorture.Linux.Memory;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Lockstep;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 using RaftTorture.Worlds.Nodes;
 
@@ -52,7 +51,7 @@ internal interface IWorld : IAsyncDisposable
     /// <summary>Starts a node. Returns when its process runs, whether or not it is ready.</summary>
     /// <param name="isOtherVersion">Whether to use the second image or binary, in runs with two versions.</param>
     /// <exception cref="ClusterException">The node cannot be started.</exception>
-    Task<IWorldProcess> LaunchAsync(NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation);
+    Task<INodeProcess> LaunchAsync(NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation);
 
     /// <summary>
     /// Checks that the nodes store their data where disk faults can reach it. Called after the cluster has served a client.
@@ -75,61 +74,10 @@ internal interface IWorld : IAsyncDisposable
 
     INodeDisk DiskOf(NodeEndpoint node);
 
-    /// <summary>Limits the memory of a running node; null removes the limit.</summary>
-    /// <returns>The limit as the kernel reports it, bytes; null for none.</returns>
-    /// <exception cref="KernelException">This world does not support it.</exception>
-    Task<long?> LimitMemoryAsync(IWorldProcess process, long? bytes, CancellationToken cancellation);
-}
-
-/// <summary>A started node.</summary>
-internal interface IWorldProcess : INodeProcess
-{
-    /// <summary>The path of its network namespace on the machine of <see cref="IWorld.Kernel"/>, as <c>nsenter --net=</c> takes it.</summary>
-    string NetworkNamespace { get; }
-
-    /// <summary>The path of its data directory on that machine. Valid while the node runs.</summary>
-    string DataPath { get; }
-
-    /// <summary>
-    /// Whether the kernel killed it because it was out of memory. Known once it has exited; null if only its control group can tell.
-    /// </summary>
-    bool? RanOutOfMemory => null;
-
-    /// <summary>The id of its container's image; null if it has none.</summary>
-    string? ImageId => null;
-
-    /// <summary>The stop signal and the timeout that its container names; null if it has no container.</summary>
-    OperationSettings? StopSettings => null;
-
-    /// <summary>Whether the node sees itself under the same process id. It does not in a container.</summary>
-    bool IsPidItsOwn => true;
-
-    /// <summary>The process id that is passed to the commands of user-defined faults.</summary>
-    int PidForUsers => Pid;
-
-    /// <summary>Returns zeros unless the process is a child of the harness on Linux.</summary>
-    ProcessorTime ReadProcessorTime() => default;
-
-    /// <summary>Sets <see cref="INodeProcess.ServerPid"/>. Called when the node has become ready.</summary>
-    /// <param name="port">A port on which the server listens.</param>
-    Task FindServerAsync(IKernel kernel, int port, CancellationToken cancellation) => Task.CompletedTask;
-}
-
-/// <summary>A node in any world. The object stays the same across restarts.</summary>
-internal interface IWorldNode : INode
-{
-    NodeEndpoint Endpoint { get; }
-
-    /// <summary>Like <see cref="INode.Process"/>, with the members that worlds add. Null before the first start.</summary>
-    new IWorldProcess? Process { get; }
-
-    /// <summary>Whether its last start was of the second version, in clusters with two.</summary>
-    bool RunsOtherVersion => false;
-
-    /// <summary>Lets its current process exit, because it is being removed. A panic or an abort is still a finding.</summary>
-    void AllowCleanExit()
-    {
-    }
+    /// <summary>Limits the memory of a node's process; null removes the limit.</summary>
+    /// <exception cref="KernelException">The limit cannot be set.</exception>
+    Task LimitMemoryAsync(string node, INodeProcess process, long? bytes, CancellationToken cancellation) =>
+        Kernel.For(node).AskAsync(new LimitMemory(process.Pid, bytes), cancellation);
 }
 
 /// <summary>The disk or directory that holds a node's data. Usable whether or not the node runs.</summary>

@@ -1,10 +1,12 @@
 using System.Diagnostics;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems;
 using RaftTorture.Worlds.Faults;
+using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds;
 
@@ -165,8 +167,7 @@ internal sealed class StartupCheck(ISystem system, IReadOnlyList<WorldNode> node
     private static async Task<Completion> InvokeAsync(
         IClient client, Operation operation, TimeSpan limit, CancellationToken cancellationToken)
     {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        deadline.CancelAfter(limit);
+        using var deadline = cancellationToken.WithTimeout(limit);
         try
         {
             return await client.InvokeAsync(operation, deadline.Token).WaitAsync(deadline.Token);

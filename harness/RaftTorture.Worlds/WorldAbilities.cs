@@ -16,6 +16,10 @@ internal sealed class WorldAbilities(IReadOnlyDictionary<FaultKind, Ability> fou
     /// <summary>The faults that act on a node's disk.</summary>
     public static readonly FaultKind[] DataFaults = [FaultKind.Power, FaultKind.Disk, FaultKind.Corruption];
 
+    /// <summary>Faults that kill processes or damage their data.</summary>
+    private static readonly ImmutableArray<FaultKind> NeedDurability =
+        [FaultKind.Kill, FaultKind.Power, FaultKind.Disk, FaultKind.Corruption, FaultKind.Memory, FaultKind.Restart, FaultKind.Cpu, FaultKind.Point];
+
     /// <summary>Creates the system for queries, and tests the fault families of a plan.</summary>
     /// <exception cref="PlanException">The system does not support the plan's workload.</exception>
     public static async Task<WorldAbilities> ProbeAsync(
@@ -97,7 +101,7 @@ internal sealed class WorldAbilities(IReadOnlyDictionary<FaultKind, Ability> fou
 
     private static async Task<Ability> TryAsync(InjectorFamily family, AbilityProbeContext machine, CancellationToken cancellation)
     {
-        if (SystemAbilities.WhyNot(machine.System, family.Kind) is { } missing)
+        if (WhySystemLacks(machine.System, family.Kind) is { } missing)
             return missing;
         try
         {
@@ -108,22 +112,19 @@ internal sealed class WorldAbilities(IReadOnlyDictionary<FaultKind, Ability> fou
             return Ability.Missing(refused.Message, $"{WorldCatalog.AdviceToOmit()}, or use another --world");
         }
     }
-}
 
-/// <summary>Faults that the machine supports but the system under test does not.</summary>
-internal static class SystemAbilities
-{
-    /// <summary>Faults that kill processes or damage their data.</summary>
-    private static readonly ImmutableArray<FaultKind> NeedDurability =
-        [FaultKind.Kill, FaultKind.Power, FaultKind.Disk, FaultKind.Corruption, FaultKind.Memory, FaultKind.Restart, FaultKind.Cpu, FaultKind.Point];
-
-    /// <returns>Null if the system supports the family.</returns>
-    public static Ability? WhyNot(ISystem system, FaultKind kind) =>
-        kind == FaultKind.Clock && !system.TellsClock
-            ? Ability.Missing(
+    /// <returns>Null if the system supports the family, whatever the machine does.</returns>
+    private static Ability? WhySystemLacks(ISystem system, FaultKind kind)
+    {
+        if (kind == FaultKind.Clock && !system.TellsClock)
+        {
+            return Ability.Missing(
                 $"{system.Name} does not report its clock, so clock faults could not be confirmed",
-                $"{WorldCatalog.AdviceToOmit()}, or describe 'clock' in a target file")
-        : !system.IsDurable && NeedDurability.Contains(kind)
+                $"{WorldCatalog.AdviceToOmit()}, or describe 'clock' in a target file");
+        }
+
+        return !system.IsDurable && NeedDurability.Contains(kind)
             ? Ability.Missing($"{system.Name} declares that it does not keep data across restarts", WorldCatalog.AdviceToOmit())
-        : null;
+            : null;
+    }
 }

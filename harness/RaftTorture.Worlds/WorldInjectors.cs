@@ -35,15 +35,15 @@ internal static class WorldInjectors
             ? ClockAbility.ProbeWithoutFaketimeAsync(
                 machine.Kernel, machine.ClockMethod, why,
                 $"{WorldCatalog.AdviceToOmit()}, or use --world netns, which falls back to libfaketime", cancellation)
-            : ClockAbility.ProbeAsync(machine.Kernel, machine.ClockMethod, FaketimeLibrary.Installed, cancellation), CommonInjectors.Clock),
+            : ClockAbility.ProbeAsync(machine.Kernel, machine.ClockMethod, FaketimeLibrary.Installed, cancellation), ClockInjector.Create),
         new(FaultKind.Cpu, Trial(new TryStopping()),
             context => new CpuInjector(context.Kernel, context.Nodes, context.System, context.Starter)),
         new(FaultKind.Memory, Trial(new TryLimitingMemory()),
-            context => new MemoryInjector(context.Kernel, context.World, context.Nodes, context.Starter)),
+            context => new MemoryInjector(context.World, context.Nodes, context.Starter)),
         new(FaultKind.Disk, Trial(new PowerCutAbility()),
             context => new DiskInjector(context.Kernel, context.Nodes, context.World.DiskOf, context.Starter)),
-        new(FaultKind.Pause, Always(Signals), CommonInjectors.Pause),
-        new(FaultKind.Kill, Always(Signals), CommonInjectors.Kill),
+        new(FaultKind.Pause, Always(Signals), context => new PauseInjector(context.Nodes)),
+        new(FaultKind.Kill, Always(Signals), context => new DowntimeInjector(context)),
         new(FaultKind.Power, Trial(new PowerCutAbility()),
             context => new PowerInjector(context.Kernel, context.Nodes, context.World.DiskOf, context.Starter)),
         new(FaultKind.Point, (machine, cancellation) => SystemCallPointInjector.ProbeAsync(machine.Kernel, cancellation),
@@ -51,13 +51,13 @@ internal static class WorldInjectors
         new(FaultKind.Restart, Always(new(true, "SIGKILL or SIGTERM, and starts")),
             context => new RestartInjector(context.Kernel, context.Nodes, context.Starter, context.Shutdowns)),
         new(FaultKind.Corruption, IfDamageable, context => new CorruptionInjector(
-            context.Kernel, context.Nodes, context.World.DiskOf, context.Starter, context.Replacement)
+            context.Kernel, context.Nodes, context.World.DiskOf, context.Starter, context.Membership)
         {
             Files = context.System.DataFiles,
         }),
-        new(FaultKind.Transfer, IfAsked(FaultKind.Transfer), CommonInjectors.Transfer),
-        new(FaultKind.Snapshot, IfAsked(FaultKind.Snapshot), CommonInjectors.Snapshot),
-        new(FaultKind.Membership, IfAsked(FaultKind.Membership), CommonInjectors.Membership),
+        new(FaultKind.Transfer, IfAsked(FaultKind.Transfer), context => new TransferInjector(context.Nodes, context.MaxEffectDelay)),
+        new(FaultKind.Snapshot, IfAsked(FaultKind.Snapshot), context => context.Snapshots),
+        new(FaultKind.Membership, IfAsked(FaultKind.Membership), context => context.Membership),
     ];
 
     private static Func<AbilityProbeContext, CancellationToken, Task<Ability>> Always(Ability ability) => (_, _) => Task.FromResult(ability);

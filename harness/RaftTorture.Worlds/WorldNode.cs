@@ -13,7 +13,7 @@ using RaftTorture.Worlds.Nodes;
 namespace RaftTorture.Worlds;
 
 /// <summary>A node with its endpoint, its log, the way it was last started, and its current process. The object stays the same across restarts.</summary>
-internal sealed class WorldNode : IWorldNode, IDisposable
+internal sealed class WorldNode : INode, IDisposable
 {
     private const int BrokenPipeCode = 128 + 13;
 
@@ -24,7 +24,7 @@ internal sealed class WorldNode : IWorldNode, IDisposable
     private readonly ISystem _system;
     private readonly IReadOnlyList<NodeEndpoint> _all;
     private readonly IKernel _kernel;
-    private volatile IWorldProcess? _lastAnswering, _lastSilent, _leaving;
+    private volatile INodeProcess? _lastAnswering, _lastSilent, _leaving;
 
     /// <param name="all">The initial members of the cluster, including this node.</param>
     public WorldNode(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all, ISystem system, IKernel kernel, string logDirectory)
@@ -48,9 +48,7 @@ internal sealed class WorldNode : IWorldNode, IDisposable
 
     public NodeLog Log { get; }
 
-    public IWorldProcess? Process { get; private set; }
-
-    INodeProcess? INode.Process => Process;
+    public INodeProcess? Process { get; private set; }
 
     /// <summary>How to start the node. All values are set.</summary>
     public StartHow How { get; private set; } = new(Joins: false, IsOtherVersion: false);
@@ -72,16 +70,16 @@ internal sealed class WorldNode : IWorldNode, IDisposable
     public IAdminApi Admin => Operated.AdminOf(Endpoint, _all);
 
     /// <summary>The last process that became ready.</summary>
-    public IWorldProcess? LastReady { get; private set; }
+    public INodeProcess? LastReady { get; private set; }
 
     private IOperatedSystem Operated =>
         _system as IOperatedSystem ?? throw new InvalidOperationException($"{_system.Name} has no operator");
 
     /// <summary>The process to which the harness sent SIGKILL. Any exit other than by that signal is unexpected.</summary>
-    private IWorldProcess? Killed { get; set; }
+    private INodeProcess? Killed { get; set; }
 
     /// <summary>The healthy process that the harness has asked to shut down. It may exit and log errors, but it must not crash.</summary>
-    private (IWorldProcess? Process, Signal Signal) Stopped { get; set; }
+    private (INodeProcess? Process, Signal Signal) Stopped { get; set; }
 
     public Task<bool> IsHealthyAsync(CancellationToken cancellation) => _system.IsReadyAsync(Endpoint, cancellation);
 
@@ -90,7 +88,7 @@ internal sealed class WorldNode : IWorldNode, IDisposable
 
     public void AllowCleanExit() => _leaving = Process;
 
-    public void Begin(IWorldProcess process)
+    public void Begin(INodeProcess process)
     {
         process.IsEndExpected |= How.IsDamaged;
         Process = process;
@@ -168,7 +166,7 @@ internal sealed class WorldNode : IWorldNode, IDisposable
     }
 
     /// <summary>Whether a restarted process looked ready, but answered no status query, unlike an earlier one.</summary>
-    public bool NeverServedAgain(IWorldProcess process) => process == _lastSilent && _lastAnswering is { } last && last != process;
+    public bool NeverServedAgain(INodeProcess process) => process == _lastSilent && _lastAnswering is { } last && last != process;
 
     public async Task<bool?> IsStoppedAsync(CancellationToken cancellation) =>
         Process is { } process ? (await _kernel.AskAsync(new LookAtProcess(process.ServerPid), cancellation)).IsStopped : null;
@@ -200,7 +198,7 @@ internal sealed class WorldNode : IWorldNode, IDisposable
     /// itself just before a kill, which the exit code shows. After a fault that may crash a correct node, such as a failing disk, only
     /// SIGSEGV is unexpected.
     /// </summary>
-    public bool IsSurprise(IWorldProcess process, int code) => code == MemoryErrors.SegfaultCode || HasCrashedInShutdown(process, code)
+    public bool IsSurprise(INodeProcess process, int code) => code == MemoryErrors.SegfaultCode || HasCrashedInShutdown(process, code)
         || (((process.HasServed && process != _leaving) || NodeExit.IsCrash(code))
             && (!process.IsEndExpected || (ReferenceEquals(process, Killed) && code != process.KilledCode)));
 
@@ -229,11 +227,11 @@ internal sealed class WorldNode : IWorldNode, IDisposable
     /// Whether the process crashed during a requested shutdown. Dying of the stop signal does not count. Nor does SIGPIPE, because the stop
     /// signal also kills a reader such as <c>tee</c>.
     /// </summary>
-    private bool HasCrashedInShutdown(IWorldProcess process, int code) =>
+    private bool HasCrashedInShutdown(INodeProcess process, int code) =>
         process == Stopped.Process && NodeExit.IsCrash(code) && code != 128 + Stopped.Signal.Number && code != BrokenPipeCode;
 
     /// <summary>Checks that the started process is the node, and not a script that runs it.</summary>
-    private async Task VerifyOwnPidAsync(IWorldProcess process, CancellationToken cancellation)
+    private async Task VerifyOwnPidAsync(INodeProcess process, CancellationToken cancellation)
     {
         if (process.IsPidItsOwn && _system is IOperatedSystem && await Api.StatusAsync(cancellation) is { Pid: > 0 and var pid } && pid != process.Pid)
         {

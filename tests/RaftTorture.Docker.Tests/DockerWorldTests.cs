@@ -4,6 +4,7 @@ using RaftTorture.Docker.Leftovers;
 using RaftTorture.Docker.Nodes;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Clocks.Faketime;
+using RaftTorture.Linux.Memory;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Systems;
 using RaftTorture.TestKit;
@@ -133,12 +134,18 @@ public sealed class DockerWorldTests
     public async Task A_memory_limit_is_reported_back_and_kills_a_container_that_exceeds_it()
     {
         var process = await LaunchAsync(0, "while ! test -e /var/lib/raft/go; do sleep 0.05; done; x=1234567890; while true; do x=$x$x; done");
-        Assert.That(await _world.LimitMemoryAsync(process, 32 << 20, None), Is.EqualTo(32 << 20));
-        Assert.That(await _world.LimitMemoryAsync(process, null, None), Is.Null);
-        Assert.That(await _world.LimitMemoryAsync(process, 16 << 20, None), Is.EqualTo(16 << 20));
+        Assert.That(await LimitAsync(32 << 20), Is.EqualTo(32 << 20));
+        Assert.That(await LimitAsync(null), Is.Null);
+        Assert.That(await LimitAsync(16 << 20), Is.EqualTo(16 << 20));
         await ExecuteAsync(process, ": > /var/lib/raft/go");
         Assert.That(await process.Ended, Is.EqualTo(128 + 9));
         Assert.That(LogText, Does.Contain("out of memory"));
+
+        async Task<long?> LimitAsync(long? bytes)
+        {
+            await _world.LimitMemoryAsync("n1", process, bytes, None);
+            return (await _world.Kernel.AskAsync(new LookAtMemory(process.Pid), None)).LimitBytes;
+        }
     }
 
     [Test]
@@ -193,16 +200,16 @@ public sealed class DockerWorldTests
         return (left.Containers.Count, left.Networks.Count, left.Volumes.Count);
     }
 
-    private Task<IWorldProcess> LaunchAsync(int node, string script) =>
+    private Task<INodeProcess> LaunchAsync(int node, string script) =>
         _world.LaunchAsync(_world.Endpoints[node], new NodeLaunch(["/bin/sh", "-c"], [script]), isOtherVersion: false, _log, None);
 
-    private async Task KillAsync(IWorldProcess process)
+    private async Task KillAsync(INodeProcess process)
     {
         await _image.Engine.Api.Containers.KillContainerAsync(((ContainerProcess)process).Container, new ContainerKillParameters { Signal = "KILL" });
         await process.Ended;
     }
 
-    private async Task ExecuteAsync(IWorldProcess process, string script)
+    private async Task ExecuteAsync(INodeProcess process, string script)
     {
         var api = _image.Engine.Api.Exec;
         var exec = await api.CreateContainerExecAsync(((ContainerProcess)process).Container, new ContainerExecCreateParameters { Cmd = ["/bin/sh", "-c", script], AttachStdout = true });
@@ -210,7 +217,7 @@ public sealed class DockerWorldTests
         await output.ReadOutputToEndAsync(None);
     }
 
-    private async Task<string?> AddressOf(IWorldProcess process)
+    private async Task<string?> AddressOf(INodeProcess process)
     {
         var details = await _image.Engine.Api.Containers.InspectContainerAsync(((ContainerProcess)process).Container);
         return details.NetworkSettings!.Networks.Values.Single().IPAddress;

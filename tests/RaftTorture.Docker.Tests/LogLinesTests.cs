@@ -1,6 +1,6 @@
 using Docker.DotNet;
-using RaftTorture.Docker.Nodes;
 using RaftTorture.WorldKit;
+using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Docker.Tests;
 
@@ -28,7 +28,7 @@ public sealed class LogLinesTests
     public async Task A_multibyte_character_is_decoded_although_its_bytes_arrive_separately()
     {
         var lines = new List<string>();
-        await using (var written = new LogLines(lines.Add))
+        await using (var written = new LineSplitter(lines.Add))
         {
             foreach (var one in "größe\n"u8.ToArray())
                 written.WriteByte(one);
@@ -41,8 +41,8 @@ public sealed class LogLinesTests
     {
         var lines = new List<string>();
         using var output = new MultiplexedStream(new Pieces(bytes, piece), multiplexed: true);
-        await using var words = new LogLines(lines.Add);
-        await using var errors = new LogLines(lines.Add);
+        await using var words = new LineSplitter(lines.Add);
+        await using var errors = new LineSplitter(lines.Add);
         await output.CopyOutputToAsync(words, words, errors, CancellationToken.None);
         await words.DisposeAsync();
         return lines;

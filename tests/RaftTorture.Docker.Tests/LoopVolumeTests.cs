@@ -40,13 +40,9 @@ public sealed class LoopVolumeTests
     }
 
     [Test]
-    public async Task Waiting_for_the_unmount_of_an_unmounted_disk_returns_at_once() =>
-        Assert.That(await new OwnKernel().AskAsync(new AwaitUnmounted("/dev/loop-none", Known()), None), Is.Not.Null);
-
-    /// <summary>A file system type that this kernel lists in <c>/sys/fs</c>.</summary>
-    private static string Known()
+    public async Task Waiting_for_the_unmount_of_an_unmounted_disk_returns_at_once()
     {
         Require.That(OperatingSystem.IsLinux() && Directory.Exists("/sys/fs/ext4"), "a Linux with ext4");
-        return "ext4";
+        Assert.That(await new OwnKernel().AskAsync(new AwaitUnmounted("/dev/loop-none"), None), Is.Not.Null);
     }
 }

@@ -107,7 +107,7 @@ public sealed class VendorImageTests
             return rig;
         }
 
-        public Task<Worlds.IWorldProcess> LaunchAsync(string script) =>
+        public Task<INodeProcess> LaunchAsync(string script) =>
             World.LaunchAsync(World.Endpoints[0], new NodeLaunch(["/bin/sh", "-c"], [script]), isOtherVersion: false, _log, None);
 
         public async Task<int> RunAsync(string script) => await (await LaunchAsync(script)).Ended;

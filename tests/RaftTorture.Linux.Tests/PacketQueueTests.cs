@@ -143,7 +143,7 @@ public sealed class PacketQueueTests
         await network.Kernel.AskAsync(new FilterBridge(network.AddressOf("n1")), default);
 
         Assert.That((await network.ProbeAsync([There], new ProbeTrain(5, 0, 64, 100))).Total.Received, Is.Zero);
-        Assert.That((await network.Kernel.AskAsync(new ReadSysctl(setting), default)).Text, Is.EqualTo("0"));
+        Assert.That(await network.Kernel.AskAsync(new ReadSysctl(setting), default), Is.EqualTo("0"));
     }
 
     private static async Task<(Arrivals There, Arrivals Back)> MeasureAsync(PacketShape shape, ProbeTrain? train = null)

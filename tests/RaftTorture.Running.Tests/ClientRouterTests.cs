@@ -67,7 +67,7 @@ public sealed class ClientRouterTests
     public void Reads_go_to_the_leader_if_followers_forward_only_writes()
     {
         var router = RouterAfter("n3", [.. Nodes.Concat(Nodes).Select(node => (node, Served))]);
-        var read = HistoryEventFactory.Invocation(default, new ProcessId(0), "n1", new(Functions.Read, "k", Value.Absent));
+        var read = HistoryEventFactory.Invocation(new ProcessId(0), "n1", new(Functions.Read, "k", Value.Absent));
 
         router.Saw(new CompletedOperation(read, read, Refused, null) { Home = "n1" });
 
@@ -79,7 +79,7 @@ public sealed class ClientRouterTests
         var router = new ClientRouter(Nodes, _ => leader);
         foreach (var (node, completion) in writes)
         {
-            var invocation = HistoryEventFactory.Invocation(default, new ProcessId(0), node, new(Functions.Write, "k", Value.Of(1)));
+            var invocation = HistoryEventFactory.Invocation(new ProcessId(0), node, new(Functions.Write, "k", Value.Of(1)));
             router.Saw(new CompletedOperation(invocation, invocation, completion, null) { Home = node, IsWrite = true });
         }
 

@@ -23,7 +23,7 @@ public sealed class HistoryRecorderTests
         await using var recorder = new HistoryRecorder(Path, new RunClock());
         await Parallel.ForAsync(0, 4000, (n, _) =>
         {
-            recorder.Record(eventPosition => Read(eventPosition, n));
+            recorder.Record(Read(n));
             return ValueTask.CompletedTask;
         });
         await recorder.DisposeAsync();
@@ -38,15 +38,15 @@ public sealed class HistoryRecorderTests
     [TestCase(Functions.Read, ExpectedResult = "null")]
     public string A_completion_without_a_value_repeats_its_argument_unless_it_is_a_read(string f)
     {
-        var invocation = HistoryEventFactory.Invocation(new EventPosition(0, 0), new ProcessId(0), "n1", new Operation(f, "a", Value.Of(7)));
-        return $"{HistoryEventFactory.Completed(new EventPosition(1, 1), invocation, new Completion.Ok(Value.Absent)).Value}";
+        var invocation = HistoryEventFactory.Invocation(new ProcessId(0), "n1", new Operation(f, "a", Value.Of(7)));
+        return $"{new Completion.Ok(Value.Absent).EventOf(invocation).Value}";
     }
 
     [Test]
     public async Task Events_reach_the_file_while_the_run_continues()
     {
         await using var recorder = new HistoryRecorder(Path, new RunClock());
-        recorder.Record(eventPosition => Read(eventPosition, 1));
+        recorder.Record(Read(1));
 
         Assert.That(() => File.ReadAllBytes(CopyOf(Path)), Is.Not.Empty.And.Exactly(1).EqualTo((byte)'\n').After(120_000, 5));
     }
@@ -57,7 +57,7 @@ public sealed class HistoryRecorderTests
         await using (var recorder = new HistoryRecorder(Path, new RunClock()))
         {
             for (var n = 0; n < 3; n++)
-                recorder.Record(eventPosition => Read(eventPosition, n));
+                recorder.Record(Read(n));
         }
 
         var whole = File.ReadAllBytes(Path);
@@ -83,7 +83,7 @@ public sealed class HistoryRecorderTests
     public void A_full_disk_ends_the_run_and_says_so()
     {
         var recorder = new HistoryRecorder(new FileStream("/dev/full", FileMode.Open, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0), new RunClock());
-        recorder.Record(eventPosition => Read(eventPosition, 1));
+        recorder.Record(Read(1));
 
         var failure = Assert.ThrowsAsync<UnwrittenHistoryException>(async () => await recorder.DisposeAsync());
         Assert.That(failure.Message, Does.StartWith("the history cannot be written"));
@@ -96,10 +96,10 @@ public sealed class HistoryRecorderTests
         return path + ".copy";
     }
 
-    private static HistoryEvent Read(EventPosition eventPosition, int process) => new()
+    private static HistoryEvent Read(int process) => new()
     {
-        Index = eventPosition.Index,
-        TimeNs = eventPosition.TimeNs,
+        Index = 0,
+        TimeNs = 0,
         Process = new ProcessId(process),
         Type = EventType.Invoke,
         F = "read",

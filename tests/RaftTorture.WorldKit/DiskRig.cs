@@ -2,6 +2,7 @@ using RaftTorture.Linux;
 using RaftTorture.Systems;
 using RaftTorture.Worlds;
 using RaftTorture.Worlds.Netns;
+using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.WorldKit;
 
@@ -36,13 +37,13 @@ internal sealed class DiskRig : IStarter, IAsyncDisposable
     public string PathOf(string name) => Path.Combine(Disk.DataDirectory, name);
 
     /// <summary>Starts the node. As in a real world, a disk that was released is mounted again first.</summary>
-    public async Task LaunchAsync(IWorldNode node, StartHow how, CancellationToken cancellation)
+    public async Task LaunchAsync(INode node, StartHow how, CancellationToken cancellation)
     {
         await Disk.OpenAsync(cancellation);
         await Node.LaunchAsync(node, how, cancellation);
     }
 
-    public Task<TimeSpan> BecomeReadyAsync(IWorldNode node, CancellationToken cancellation) => Node.BecomeReadyAsync(node, cancellation);
+    public Task<TimeSpan> BecomeReadyAsync(INode node, CancellationToken cancellation) => Node.BecomeReadyAsync(node, cancellation);
 
     public INodeDisk DiskOf(NodeEndpoint endpoint) => Disk;
 

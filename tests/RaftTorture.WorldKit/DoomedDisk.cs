@@ -22,10 +22,10 @@ internal static class DoomedDisk
         await using var kernel = new OwnKernel();
         var mount = Path.Combine(directory, "disk");
         var disk = await kernel.AskAsync(new MakeLoopDisk(Path.Combine(directory, $"{Path.GetFileName(directory)}.img"), 32L << 20), default);
-        await kernel.AskAsync(new MountDisk(disk.Device, mount), default);
+        await kernel.AskAsync(new MountDisk(disk, mount), default);
         if (wishes.Contains(Frozen))
             await kernel.AskAsync(new FreezeFilesystem(mount), default);
-        Console.WriteLine(disk.Device);
+        Console.WriteLine(disk);
         Console.In.ReadToEnd();
         return 0;
     }

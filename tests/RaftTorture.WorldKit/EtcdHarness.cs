@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Linux.Cleanup;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
@@ -34,9 +33,8 @@ internal static class EtcdHarness
             kernel,
             [FaultKind.Kill, FaultKind.Pause, FaultKind.Partition, FaultKind.Transfer, FaultKind.Snapshot, FaultKind.Membership],
             CancellationToken.None);
-        var world = new NetnsWorld(new NetnsOptions { Nodes = [.. Nodes], RunDirectory = directory });
-        await using var cluster = new WorldCluster(
-            Nodes, system, world, new WorldClusterOptions { RunDirectory = directory, Abilities = abilities });
+        var setup = new ClusterSetup(Plan, SystemCatalog.Of(Plan), system, abilities, directory, "etcd");
+        await using var cluster = new WorldCluster(setup, new NetnsWorld(setup));
         var start = Stopwatch.GetTimestamp();
         await cluster.StartAsync(CancellationToken.None);
         Console.WriteLine($"started after {Stopwatch.GetElapsedTime(start).TotalMilliseconds:0} ms");

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net;
 using RaftTorture.Linux.Clocks.Faketime;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Systems;
@@ -29,6 +28,10 @@ internal sealed class EtcdNode : INode, INodeProcess, IAsyncDisposable
     }
 
     public string Id => "n1";
+
+    public NodeEndpoint Endpoint => throw new NotSupportedException();
+
+    public string DataPath => _directory.Path;
 
     public INodeProcess Process => this;
 

@@ -6,7 +6,6 @@ using RaftTorture.Linux.Clocks.Faketime;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Systems;
-using RaftTorture.Systems.Http;
 using RaftTorture.Systems.Reference;
 using RaftTorture.TestKit;
 using RaftTorture.Worlds.Nodes;
@@ -14,7 +13,7 @@ using RaftTorture.Worlds.Nodes;
 namespace RaftTorture.WorldKit;
 
 /// <summary>One fake node on loopback that is also its own starter and system. It is the minimum that an injector needs.</summary>
-internal sealed class LoneNode : IWorldNode, IStarter, ISystem, IAsyncDisposable
+internal sealed class LoneNode : INode, IStarter, ISystem, IAsyncDisposable
 {
     private readonly TemporaryDirectory _directory = new();
     private readonly HttpClient _http = new();
@@ -46,9 +45,7 @@ internal sealed class LoneNode : IWorldNode, IStarter, ISystem, IAsyncDisposable
 
     public IAdminApi Admin { get; }
 
-    public IWorldProcess? Process { get; private set; }
-
-    INodeProcess? INode.Process => Process;
+    public INodeProcess? Process { get; private set; }
 
     public bool IsRunning => Process is { IsAlive: true, IsPaused: false };
 
@@ -58,7 +55,7 @@ internal sealed class LoneNode : IWorldNode, IStarter, ISystem, IAsyncDisposable
     /// <summary>The options of each start, in order.</summary>
     public List<StartHow> Starts { get; } = [];
 
-    public IReadOnlyDictionary<string, IWorldNode> Alone => new Dictionary<string, IWorldNode> { [Id] = this };
+    public IReadOnlyDictionary<string, INode> Alone => new Dictionary<string, INode> { [Id] = this };
 
     public string Name => "fake";
 
@@ -84,15 +81,15 @@ internal sealed class LoneNode : IWorldNode, IStarter, ISystem, IAsyncDisposable
     public Task<bool?> IsStoppedAsync(CancellationToken cancellation) =>
         Task.FromResult<bool?>(Process is { } started && ProcStat.Read(started.Pid) is { IsStopped: true });
 
-    public async Task LaunchAsync(IWorldNode node, StartHow how, CancellationToken cancellation)
+    public async Task LaunchAsync(INode node, StartHow how, CancellationToken cancellation)
     {
         Forget();
         Starts.Add(how);
         string[] arguments = ["--id", Id, "--data", _data, "--client-port", $"{_port}", "--peer-port", $"{_peerPort}"];
-        Process = new LoneProcess(new NodeProcess(await _launcher.StartAsync(NodeBinary.ToStart(FakeNode.Binary, arguments).With(_faketime)), _log), _data);
+        Process = new LoneProcess(new NodeProcess(await _launcher.StartAsync(NodeBinary.ToStart(FakeNode.Binary, arguments).With(_faketime)), _log, _data), _data);
     }
 
-    public async Task<TimeSpan> BecomeReadyAsync(IWorldNode node, CancellationToken cancellation)
+    public async Task<TimeSpan> BecomeReadyAsync(INode node, CancellationToken cancellation)
     {
         var start = Stopwatch.GetTimestamp();
         while (!await Api.IsHealthyAsync(cancellation))
@@ -143,7 +140,7 @@ internal sealed class LoneNode : IWorldNode, IStarter, ISystem, IAsyncDisposable
             Preloaded.Forget(started.Pid);
     }
 
-    private sealed class LoneProcess(NodeProcess process, string data) : IWorldProcess
+    private sealed class LoneProcess(NodeProcess process, string data) : INodeProcess
     {
         public int Pid => process.Pid;
 

@@ -15,22 +15,21 @@ internal sealed class LoopDiskOfTest : IAsyncDisposable
 
     public string Mount { get; }
 
-    public LoopDisk Disk { get; private set; } = null!;
+    public string Device { get; private set; } = null!;
 
     public string Image => Path.Combine(_directory.Path, "image");
 
-    public static async Task<LoopDiskOfTest> MakeAsync(string filesystem = "ext4")
+    public static async Task<LoopDiskOfTest> MakeAsync()
     {
         Require.Root();
-        Require.Programs($"mkfs.{filesystem}");
+        Require.Programs("mkfs.ext4");
         var made = new LoopDiskOfTest();
-        var bytes = (filesystem == "xfs" ? 320L : 32L) << 20;
-        made.Disk = await made.Kernel.AskAsync(new MakeLoopDisk(made.Image, bytes, filesystem), default);
+        made.Device = await made.Kernel.AskAsync(new MakeLoopDisk(made.Image, 32L << 20), default);
         await made.MountAsync();
         return made;
     }
 
-    public Task MountAsync() => Kernel.AskAsync(new MountDisk(Disk.Device, Mount, Disk.Filesystem), default);
+    public Task MountAsync() => Kernel.AskAsync(new MountDisk(Device, Mount), default);
 
     public Task UnmountAsync() => Kernel.AskAsync(new UnmountDisk(Mount), default);
 

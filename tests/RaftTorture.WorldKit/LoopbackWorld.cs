@@ -13,7 +13,7 @@ namespace RaftTorture.WorldKit;
 internal sealed class LoopbackWorld : IWorld
 {
     private readonly ProcessLauncher _launcher = new();
-    private readonly List<WorldProcess> _processes = [];
+    private readonly List<NodeProcess> _processes = [];
     private readonly IKernel _kernel;
 
     /// <param name="kernel">The kernel that injects faults; null for this machine's.</param>
@@ -31,7 +31,7 @@ internal sealed class LoopbackWorld : IWorld
 
     public IReadOnlyList<string> Notices => ["the world says something"];
 
-    public IReadOnlyList<IWorldProcess> Lives => _processes;
+    public IReadOnlyList<INodeProcess> Lives => _processes;
 
     public bool IsDisposed { get; private set; }
 
@@ -45,17 +45,15 @@ internal sealed class LoopbackWorld : IWorld
         return Task.CompletedTask;
     }
 
-    public async Task<IWorldProcess> LaunchAsync(NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation)
+    public async Task<INodeProcess> LaunchAsync(NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation)
     {
         Versions.Add(isOtherVersion);
         var process = await _launcher.StartAsync(NodeBinary.ToStart(FakeNode.Binary, launch.Arguments));
-        _processes.Add(new WorldProcess(process, log, "/proc/self/ns/net", node.DataDirectory));
+        _processes.Add(new NodeProcess(process, log, node.DataDirectory));
         return _processes[^1];
     }
 
     public INodeDisk DiskOf(NodeEndpoint node) => new PlainDisk(node.DataDirectory);
-
-    public Task<long?> LimitMemoryAsync(IWorldProcess started, long? bytes, CancellationToken cancellation) => throw new KernelException("not here");
 
     public async ValueTask DisposeAsync()
     {

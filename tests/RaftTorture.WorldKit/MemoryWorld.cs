@@ -6,7 +6,7 @@ using RaftTorture.Worlds.Nodes;
 namespace RaftTorture.WorldKit;
 
 /// <summary>A world that can only limit memory. Optionally it pretends to do so, or refuses to remove a limit.</summary>
-internal sealed class MemoryWorld(IKernel kernel, bool isIdle = false, Action<IWorldProcess>? refuseToLift = null) : IWorld
+internal sealed class MemoryWorld(IKernel kernel, bool isIdle = false, Action<INodeProcess>? refuseToLift = null) : IWorld
 {
     public IKernel Kernel => kernel;
 
@@ -14,19 +14,22 @@ internal sealed class MemoryWorld(IKernel kernel, bool isIdle = false, Action<IW
 
     public IReadOnlyList<string> Notices => [];
 
-    public async Task<long?> LimitMemoryAsync(IWorldProcess process, long? bytes, CancellationToken cancellation)
+    public async Task LimitMemoryAsync(string node, INodeProcess process, long? bytes, CancellationToken cancellation)
     {
         if (isIdle)
-            return bytes;
-        if (bytes is not null || refuseToLift is null)
-            return (await kernel.AskAsync(new LimitMemory(process.Pid, bytes), cancellation)).LimitBytes;
-        refuseToLift(process);
-        throw new KernelException("refused");
+            return;
+        if (bytes is null && refuseToLift is not null)
+        {
+            refuseToLift(process);
+            throw new KernelException("refused");
+        }
+
+        await kernel.AskAsync(new LimitMemory(process.Pid, bytes), cancellation);
     }
 
     public Task PrepareAsync(CancellationToken cancellation) => throw new NotSupportedException();
 
-    public Task<IWorldProcess> LaunchAsync(NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation) =>
+    public Task<INodeProcess> LaunchAsync(NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation) =>
         throw new NotSupportedException();
 
     public INodeDisk DiskOf(NodeEndpoint node) => throw new NotSupportedException();

@@ -7,15 +7,13 @@ using RaftTorture.Worlds.Nodes;
 namespace RaftTorture.WorldKit;
 
 /// <summary>A node that consists only of its network namespace.</summary>
-internal sealed class NetworkedNode(ProbedNode node) : IWorldNode, IWorldProcess
+internal sealed class NetworkedNode(ProbedNode node) : INode, INodeProcess
 {
     public string Id => node.Node;
 
     public NodeEndpoint Endpoint { get; } = new(node.Node, IPAddress.Parse(node.Address), "/data");
 
-    public IWorldProcess? Process => this;
-
-    INodeProcess? INode.Process => this;
+    public INodeProcess? Process => this;
 
     public string NetworkNamespace { get; set; } = node.Namespace;
 

@@ -8,7 +8,7 @@ using RaftTorture.Worlds.Nodes;
 namespace RaftTorture.WorldKit;
 
 /// <summary>A node without a real process. The test decides when and how its processes exit, and whether they answer.</summary>
-internal sealed class PaperNode : IWorldNode, IStarter
+internal sealed class PaperNode : INode, IStarter
 {
     private int _processes;
 
@@ -19,8 +19,6 @@ internal sealed class PaperNode : IWorldNode, IStarter
     public NodeEndpoint Endpoint { get; } = new("n1", IPAddress.Loopback, "/data");
 
     public PaperProcess Process { get; private set; } = null!;
-
-    IWorldProcess? IWorldNode.Process => Process;
 
     INodeProcess? INode.Process => Process;
 
@@ -41,7 +39,7 @@ internal sealed class PaperNode : IWorldNode, IStarter
 
     public IAdminApi Admin => throw new NotSupportedException();
 
-    public IReadOnlyDictionary<string, IWorldNode> Alone => new Dictionary<string, IWorldNode> { [Id] = this };
+    public IReadOnlyDictionary<string, INode> Alone => new Dictionary<string, INode> { [Id] = this };
 
     public Task<bool> IsHealthyAsync(CancellationToken cancellation) => Task.FromResult((Process.IsAlive || IsGhost) && Serves());
 
@@ -58,13 +56,13 @@ internal sealed class PaperNode : IWorldNode, IStarter
 
     public Task<bool?> IsStoppedAsync(CancellationToken cancellation) => Task.FromResult<bool?>(false);
 
-    public Task LaunchAsync(IWorldNode node, StartHow how, CancellationToken cancellation)
+    public Task LaunchAsync(INode node, StartHow how, CancellationToken cancellation)
     {
         Begin();
         return Task.CompletedTask;
     }
 
-    public Task<TimeSpan> BecomeReadyAsync(IWorldNode node, CancellationToken cancellation)
+    public Task<TimeSpan> BecomeReadyAsync(INode node, CancellationToken cancellation)
     {
         if (!Process.IsAlive || !Serves())
             throw new ClusterException("n1 did not serve");
@@ -80,7 +78,7 @@ internal sealed class PaperNode : IWorldNode, IStarter
 }
 
 /// <summary>A fake process that exits when a test says so.</summary>
-internal sealed class PaperProcess(int pid) : IWorldProcess
+internal sealed class PaperProcess(int pid) : INodeProcess
 {
     private readonly TaskCompletionSource<int> _end = new();
 

@@ -3,10 +3,13 @@ using RaftTorture.Linux;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Running.Execution;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 using RaftTorture.Systems.Reference;
 using RaftTorture.TestKit;
+using RaftTorture.Worlds;
 using RaftTorture.Worlds.Local;
 using RaftTorture.Worlds.Local.Network;
 using RaftTorture.Worlds.Nodes;
@@ -55,23 +58,17 @@ internal sealed record LocalSetup
         });
         Kernel.Signal = FaultActuators.Signal;
         ImmutableArray<string> nodes = [.. Enumerable.Range(1, Nodes).Select(number => $"n{number}")];
-        var world = new LocalWorld(new LocalWorldOptions
+        var plan = new Plan { Seed = 0, Nodes = nodes, Nemesis = StrikesPoints ? ["point"] : [] };
+        var abilities = await LocalWorld.AbilitiesAsync(system, StrikesPoints ? [FaultKind.Point] : [], CancellationToken.None);
+        var setup = new ClusterSetup(plan, SystemFactory.Of(system), system, abilities, Directory, Path.GetFileName(Directory))
         {
-            Nodes = nodes,
-            RunDirectory = Directory,
-            RunId = Path.GetFileName(Directory),
-            Ports = [.. system.ServedPorts, system.PeerPort],
-            PeerPort = system.PeerPort,
+            ReadyTimeout = ReadyPatience,
+        };
+        return new WorldCluster(setup, new LocalWorld(setup)
+        {
             RunRegistry = RunRegistry ?? new RunRegistry(World.RegistryIn(Directory)),
             SetShape = FaultActuators.Shape,
             Kernel = Kernel,
-            Watched = StrikesPoints ? new SeccompLaunch(system.PeerPort, WatchesWrites: false) : null,
-        });
-        return new WorldCluster(nodes, system, world, new WorldClusterOptions
-        {
-            RunDirectory = Directory,
-            Abilities = await LocalWorld.AbilitiesAsync(system, StrikesPoints ? [FaultKind.Point] : [], CancellationToken.None),
-            ReadyPatience = ReadyPatience,
         });
     }
 }

@@ -2,8 +2,11 @@ using System.Collections.Immutable;
 using RaftTorture.Linux;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Systems;
 using RaftTorture.Systems.Reference;
 using RaftTorture.TestKit;
+using RaftTorture.Worlds;
 
 namespace RaftTorture.WorldKit;
 
@@ -20,13 +23,14 @@ internal sealed class WorldStory : IAsyncDisposable
     {
         World = new LoopbackWorld(_directory.Path, nodes, kernel);
         System = SystemWith(arguments);
-        Cluster = new WorldCluster([.. World.Endpoints.Select(endpoint => endpoint.Node)], System, World, new WorldClusterOptions
+        var plan = new Plan { Seed = 0, Nodes = [.. World.Endpoints.Select(endpoint => endpoint.Node)] };
+        var abilities = new WorldAbilities(Kinds.ToDictionary(kind => kind, _ => new Ability(true, "a story")));
+        var setup = new ClusterSetup(plan, SystemFactory.Of(System), System, abilities, _directory.Path, "story")
         {
-            RunDirectory = _directory.Path,
-            Abilities = new WorldAbilities(Kinds.ToDictionary(kind => kind, _ => new Ability(true, "a story"))),
-            ReadyPatience = patience ?? Hang.Limit,
+            ReadyTimeout = patience ?? Hang.Limit,
             OtherVersion = otherVersion is null ? null : SystemWith([.. arguments, otherVersion]),
-        });
+        };
+        Cluster = new WorldCluster(setup, World);
     }
 
     public LoopbackWorld World { get; }

@@ -40,7 +40,7 @@ public static class Sweep
         {
             using var engine = await ContainerEngine.ConnectAsync(cancellation);
             return here is not null && engine.IsLocal
-                ? await EngineSweep.EndRunsAsync(engine, here, cancellation)
+                ? await new DockerLeftovers(engine, here).EndAsync(cancellation)
                 : await ThroughHelperAsync(engine, cancellation);
         }
         catch (Exception failure) when (failure.IsOfEngine())

@@ -3,12 +3,10 @@ using System.Net;
 using Docker.DotNet.Models;
 using RaftTorture.Docker.Leftovers;
 using RaftTorture.Docker.Networks;
-using RaftTorture.Docker.Nodes;
 using RaftTorture.Linux;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Masking;
 using RaftTorture.Systems;
-using RaftTorture.Worlds;
 using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Docker.Compose;
@@ -16,10 +14,10 @@ namespace RaftTorture.Docker.Compose;
 /// <summary>
 /// The <c>docker</c> world for a Compose file: Compose creates and starts all services, and the harness restarts the nodes.
 /// </summary>
-internal sealed class ComposeWorld : ContainerWorld
+internal sealed class ComposeWorld(
+    ContainerEngine engine, IKernel kernel, RunLabels labels, DockerWorldOptions options, ComposeProject project)
+    : ContainerWorld(engine, kernel, labels, options)
 {
-    private readonly ContainerWorldOptions _options;
-    private readonly ComposeProject _project;
     private readonly Lock _gate = new();
 
     /// <summary>The containers of the project, each with its service.</summary>
@@ -28,22 +26,19 @@ internal sealed class ComposeWorld : ContainerWorld
     /// <summary>The start of the whole project, in dependency order. All nodes share this one task.</summary>
     private Task? _starting;
 
-    public ComposeWorld(ContainerEngine engine, IKernel kernel, RunLabels labels, ContainerWorldOptions options, ComposeProject project)
-        : base(engine, kernel, labels, options) => (_options, _project) = (options, project);
-
     public override async Task PrepareAsync(CancellationToken cancellation)
     {
         try
         {
             using var free = (await FindFreeSubnetsAsync(cancellation)).GetEnumerator();
-            _project.Isolate(Labels, () => free.MoveNext() ? $"{free.Current}" : throw ClusterNetwork.NoSubnet(null));
-            if (_project.DataPath is not null)
+            project.Isolate(Labels, () => free.MoveNext() ? $"{free.Current}" : throw ClusterNetwork.NoSubnet(null));
+            if (project.DataPath is not null)
                 await MakeDisksAsync(cancellation);
             Endpoints = await MakeNodesAsync(cancellation);
-            await _project.RunAsync(Engine, Labels, ["up", "--no-start"], cancellation);
+            await project.RunAsync(Engine, Labels, ["up", "--no-start"], cancellation);
             _containers = await ComposeProject.ListContainersAsync(Engine, Labels, cancellation);
-            if (_project.DataPath is not null)
-                await Task.WhenAll(_options.Nodes.Select(node => PrepareDataAsync(FindContainer(node), cancellation)));
+            if (project.DataPath is not null)
+                await Task.WhenAll(Options.Nodes.Select(node => PrepareDataAsync(FindContainer(node), cancellation)));
         }
         catch (Exception refused) when (refused is KernelException || refused.IsOfEngine())
         {
@@ -52,7 +47,7 @@ internal sealed class ComposeWorld : ContainerWorld
     }
 
     /// <remarks>The command line is that of the Compose file.</remarks>
-    public override async Task<IWorldProcess> LaunchAsync(
+    public override async Task<INodeProcess> LaunchAsync(
         NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation)
     {
         try
@@ -60,7 +55,7 @@ internal sealed class ComposeWorld : ContainerWorld
             if (ContainerOf(node.Node) is not null)
                 return await RestartAsync(node, log, cancellation);
             lock (_gate)
-                _starting ??= _project.RunAsync(Engine, Labels, ["up", "--detach", "--no-recreate"], cancellation);
+                _starting ??= project.RunAsync(Engine, Labels, ["up", "--detach", "--no-recreate"], cancellation);
             await _starting;
             return await FollowAsync(node, FindContainer(node.Node), log, output: null, cancellation);
         }
@@ -80,9 +75,9 @@ internal sealed class ComposeWorld : ContainerWorld
         {
             try
             {
-                var directory = Directory.CreateDirectory(Path.Combine(_options.RunDirectory, "services")).FullName;
+                var directory = Directory.CreateDirectory(Path.Combine(Options.RunDirectory, "services")).FullName;
                 await using var file = new StreamWriter(Path.Combine(directory, $"{service}.log"), append: true);
-                await using var lines = new LogLines(line => file.WriteLine(Secrets.Known.OmitFrom(line)));
+                await using var lines = new LineSplitter(line => file.WriteLine(Secrets.Known.OmitFrom(line)));
                 using var output = await Engine.Api.Containers.GetContainerLogsAsync(
                     id, new ContainerLogsParameters { ShowStdout = true, ShowStderr = true }, CancellationToken.None);
                 await output.CopyOutputToAsync(Stream.Null, lines, lines, CancellationToken.None);
@@ -97,19 +92,19 @@ internal sealed class ComposeWorld : ContainerWorld
     private async Task<NodeEndpoint[]> MakeNodesAsync(CancellationToken cancellation)
     {
         var reach = await NodeReach.FindAsync(Engine.Endpoint, Kernel, cancellation);
-        var ports = await reach.ReserveAsync(Kernel, _options.Nodes.Length, _options.ServedPorts, cancellation);
+        var ports = await reach.ReserveAsync(Kernel, Options.Nodes.Length, Options.ServedPorts, cancellation);
         if (reach is NodeReach.Published { Notice: var notice })
             Notice(notice);
-        return [.. _options.Nodes.Zip(ports, MakeNode)];
+        return [.. Options.Nodes.Zip(ports, MakeNode)];
 
         NodeEndpoint MakeNode(string node, PublishedPorts? published)
         {
-            var addresses = _project.MakeNode(node, _project.DataPath is null ? null : VolumeOf(node), published);
-            return new NodeEndpoint(node, addresses[0], _options.Data.Path)
+            var addresses = project.MakeNode(node, project.DataPath is null ? null : VolumeOf(node), published);
+            return new NodeEndpoint(node, addresses[0], Options.Data.Path)
             {
                 OtherAddresses = addresses[1..],
                 Published = published,
-                Shared = new SharedAddress(_project.Cluster.Ports[node], ImmutableSortedDictionary<string, string>.Empty),
+                Shared = new SharedAddress(project.Cluster.Ports[node], ImmutableSortedDictionary<string, string>.Empty),
             };
         }
     }
@@ -127,17 +122,17 @@ internal sealed class ComposeWorld : ContainerWorld
             }
         }
 
-        foreach (var (name, subnet) in _project.FixedSubnets)
+        foreach (var (name, subnet) in project.FixedSubnets)
         {
             if (taken.Find(other => Overlap(other.Subnet, subnet)).Network is { } user)
             {
                 throw new ClusterException(
-                    $"{_project.Cluster.Files[0]}: the network {name} has the fixed subnet {subnet}, which the network {user} is using: "
+                    $"{project.Cluster.Files[0]}: the network {name} has the fixed subnet {subnet}, which the network {user} is using: "
                     + "take that project down, or leave out the subnet and the fixed addresses, so that each run gets its own");
             }
         }
 
-        taken.AddRange(_project.FixedSubnets);
+        taken.AddRange(project.FixedSubnets);
         return Subnet.From(Random.Shared.Next(256))
             .Where(subnet => !taken.Exists(other => Overlap(other.Subnet, IPNetwork.Parse($"{subnet}"))) && !subnet.IsOnThisMachine);
 

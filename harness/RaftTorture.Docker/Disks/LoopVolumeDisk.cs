@@ -13,26 +13,26 @@ namespace RaftTorture.Docker.Disks;
 /// <param name="place">The mount point, and the beginning of the image's file name.</param>
 internal sealed class LoopVolumeDisk(ContainerEngine engine, IKernel kernel, VolumeSpec volume, string place, long bytes) : INodeVolume
 {
-    private LoopDisk? _disk;
+    private string? _device;
 
     public bool IsOwnFilesystem => true;
 
-    private LoopDisk Disk => _disk ?? throw new InvalidOperationException("the disk was not made");
+    private string Device => _device ?? throw new InvalidOperationException("the disk was not made");
 
     private string Data => place + volume.Subdirectory;
 
     public async Task MakeAsync(CancellationToken cancellation)
     {
-        _disk = await kernel.AskAsync(new MakeLoopDisk($"{place}-{ClearAbandonedDisks.ImageMark}.img", bytes), cancellation);
+        _device = await kernel.AskAsync(new MakeLoopDisk($"{place}-{ClearAbandonedDisks.ImageMark}.img", bytes), cancellation);
         await MakeLikeNewVolumeAsync(cancellation);
-        var mount = new Dictionary<string, string> { ["type"] = Disk.Filesystem, ["device"] = Disk.Device, ["o"] = MountDisk.OptionsOf(Disk.Filesystem) };
+        var mount = new Dictionary<string, string> { ["type"] = "ext4", ["device"] = Device, ["o"] = MountDisk.Options };
         await new VolumeBuilder().In(engine, volume.Labels).WithName(volume.Name)
             .WithCreateParameterModifier(create => create.DriverOpts = mount).Build().CreateAsync(cancellation);
     }
 
     public async Task<string> OpenAsync(CancellationToken cancellation)
     {
-        await kernel.AskAsync(new MountDisk(Disk.Device, place, Disk.Filesystem), cancellation);
+        await kernel.AskAsync(new MountDisk(Device, place), cancellation);
         return Data;
     }
 
@@ -42,7 +42,7 @@ internal sealed class LoopVolumeDisk(ContainerEngine engine, IKernel kernel, Vol
     public async Task ReleaseAsync(CancellationToken cancellation)
     {
         await CloseAsync(cancellation);
-        await kernel.AskAsync(new AwaitUnmounted(Disk.Device, Disk.Filesystem), cancellation);
+        await kernel.AskAsync(new AwaitUnmounted(Device), cancellation);
     }
 
     public async Task WipeAsync(CancellationToken cancellation)

@@ -10,18 +10,10 @@ internal sealed class AttachedProcess(MultiplexedStream connection, EngineWatchd
     private const int ErrorsKept = 4000;
 
     private readonly byte[] _piece = new byte[16 * 1024];
-    private readonly StringBuilder _errors = new();
-    private readonly Decoder _decoder = Encoding.UTF8.GetDecoder();
+    private volatile byte[] _errors = [];
 
     /// <summary>The end of its standard error so far, for messages. It grows while the stream is read.</summary>
-    public string Errors
-    {
-        get
-        {
-            lock (_errors)
-                return _errors.ToString().Trim();
-        }
-    }
+    public string Errors => Encoding.UTF8.GetString(_errors).Trim();
 
     public override bool CanWrite => true;
 
@@ -38,7 +30,7 @@ internal sealed class AttachedProcess(MultiplexedStream connection, EngineWatchd
                 return read.Count;
             }
 
-            Keep(bytes.Span);
+            _errors = [.. _errors.Concat(bytes.ToArray()).TakeLast(ErrorsKept)];
         }
     }
 
@@ -55,16 +47,5 @@ internal sealed class AttachedProcess(MultiplexedStream connection, EngineWatchd
         if (disposing)
             connection.Dispose();
         base.Dispose(disposing);
-    }
-
-    private void Keep(ReadOnlySpan<byte> bytes)
-    {
-        lock (_errors)
-        {
-            var chars = new char[_decoder.GetCharCount(bytes, flush: false)];
-            _errors.Append(chars, 0, _decoder.GetChars(bytes, chars, flush: false));
-            if (_errors.Length > ErrorsKept)
-                _errors.Remove(0, _errors.Length - ErrorsKept);
-        }
     }
 }

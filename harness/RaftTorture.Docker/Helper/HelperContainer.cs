@@ -5,6 +5,7 @@ using RaftTorture.Docker.Images;
 using RaftTorture.Docker.Leftovers;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Agent;
+using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Worlds.Files;
 
@@ -118,8 +119,7 @@ internal sealed class HelperContainer : IKernel
 
     private static async Task<AgentKernel> ListenToAsync(AttachedProcess agent, CancellationToken cancellation)
     {
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        timeout.CancelAfter(StartTimeout);
+        using var timeout = cancellation.WithTimeout(StartTimeout);
         try
         {
             return await AgentKernel.OpenAsync(agent, agent, timeout.Token);

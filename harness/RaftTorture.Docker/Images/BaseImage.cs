@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Docker.DotNet.Models;
+using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Worlds.Files;
 
@@ -74,8 +75,7 @@ internal sealed record BaseImage(BuiltImage Image, string Notice)
     /// <returns>Null if no registry delivers it in time.</returns>
     private static async Task<BuiltImage?> PullAsync(ImageBuilder builder, CancellationToken cancellation)
     {
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        timeout.CancelAfter(PullTimeout);
+        using var timeout = cancellation.WithTimeout(PullTimeout);
         try
         {
             var pull = new ImagesCreateParameters { FromImage = Repository, Tag = Tag };

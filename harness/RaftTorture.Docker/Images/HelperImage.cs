@@ -12,19 +12,8 @@ internal static class HelperImage
 
     private const string Place = "/opt/raft-torture";
 
-    private const string ToolsDockerfile = """
-        ARG BASE_IMAGE
-        FROM ${BASE_IMAGE}
-        COPY root/ /
-
-        """;
-
-    private const string HelperDockerfile = $"""
-        ARG BASE_IMAGE
-        FROM $BASE_IMAGE
-        COPY harness/ {Place}/
-
-        """;
+    /// <summary>The folder of the build context whose content is copied into the image.</summary>
+    private const string Folder = "files";
 
     /// <summary>Builds the image, unless the engine has it already.</summary>
     /// <exception cref="ClusterException">Tools are missing. The message has the command that installs them.</exception>
@@ -35,8 +24,8 @@ internal static class HelperImage
             ? await builder.FindAsync(PeoplesBase, cancellation) ?? await ToolsAsync(builder, cancellation)
             : await PrebuiltBaseAsync(builder, cancellation);
         var context = new FileTree();
-        harness.AddTo(context, "harness");
-        var image = await builder.BuildAsync("helper", tools, HelperDockerfile, context, cancellation);
+        harness.AddTo(context, Folder);
+        var image = await builder.BuildAsync("helper", tools, DockerfileFor(Place), context, cancellation);
         return (image, harness.CommandIn(Place));
     }
 
@@ -57,7 +46,9 @@ internal static class HelperImage
     {
         var onto = await BaseImage.OwnAsync(builder, cancellation);
         var context = new FileTree();
-        await HelperTools.AddToAsync(context, "root", cancellation);
-        return await builder.BuildAsync("tools", onto.Image, ToolsDockerfile, context, cancellation);
+        await HelperTools.AddToAsync(context, Folder, cancellation);
+        return await builder.BuildAsync("tools", onto.Image, DockerfileFor(""), context, cancellation);
     }
+
+    private static string DockerfileFor(string place) => $"ARG BASE_IMAGE\nFROM $BASE_IMAGE\nCOPY {Folder}/ {place}/\n";
 }

@@ -15,11 +15,9 @@ internal sealed record DeadRun(string RunId, IReadOnlyList<string> Containers, I
 
 /// <summary>Finds by their labels what killed harnesses left in the engine, and removes it.</summary>
 /// <remarks>The resources of a harness on another machine are left alone, because it is unknown whether it still runs.</remarks>
-internal sealed class DockerLeftovers(ContainerEngine engine)
+/// <param name="machine">The kernel of the engine's machine; null if it cannot be reached.</param>
+internal sealed class DockerLeftovers(ContainerEngine engine, IKernel? machine = null)
 {
-    /// <summary>Runs before the containers of a killed run are removed, to clean up outside of containers, such as loop devices.</summary>
-    public Func<DeadRun, CancellationToken, Task> AlsoUndo { get; init; } = (_, _) => Task.CompletedTask;
-
     /// <summary>Runs whose harness was killed, ordered by id.</summary>
     public async Task<IReadOnlyList<DeadRun>> FindAsync(CancellationToken cancellation)
     {
@@ -43,7 +41,9 @@ internal sealed class DockerLeftovers(ContainerEngine engine)
     {
         try
         {
-            await AlsoUndo(run, cancellation);
+            // Thaw abandoned disks first, because a container that waits for a frozen disk cannot be removed.
+            if (machine is not null)
+                await machine.AskAsync(new ClearAbandonedDisks(), cancellation);
             await RemoveAsync(engine, run, cancellation);
             return run.ToString();
         }
@@ -122,10 +122,5 @@ internal static class EngineSweep
 {
     /// <returns>A sentence for each thing found.</returns>
     public static async Task<IReadOnlyList<string>> EndAsync(ContainerEngine engine, IKernel machine, CancellationToken cancellation) =>
-        [.. await EndRunsAsync(engine, machine, cancellation), .. await KernelSweep.EndAsync(machine, cancellation)];
-
-    /// <summary>Thaws abandoned disks first, because a container that waits for a frozen disk cannot be removed.</summary>
-    /// <returns>A sentence for each killed run.</returns>
-    public static Task<IReadOnlyList<string>> EndRunsAsync(ContainerEngine engine, IKernel machine, CancellationToken cancellation) =>
-        new DockerLeftovers(engine) { AlsoUndo = async (_, undo) => await machine.AskAsync(new ClearAbandonedDisks(), undo) }.EndAsync(cancellation);
+        [.. await new DockerLeftovers(engine, machine).EndAsync(cancellation), .. await KernelSweep.EndAsync(machine, cancellation)];
 }

@@ -116,6 +116,7 @@ internal static class TcpRetrySettings
     public static async Task<ImmutableSortedDictionary<string, string>> SysctlsAsync(IKernel kernel, CancellationToken cancellation)
     {
         var none = ImmutableSortedDictionary<string, string>.Empty;
-        return await kernel.AskAsync(new ReadSysctl(LongestPause), cancellation) is { Text: not null } ? none.Add(LongestPause, "1000").Add(Tries, "100") : none;
+        var hasLimit = await kernel.AskAsync(new ReadSysctl(LongestPause), cancellation) != "";
+        return hasLimit ? none.Add(LongestPause, "1000").Add(Tries, "100") : none;
     }
 }

@@ -5,13 +5,12 @@ using RaftTorture.Docker.Disks;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Scenarios.Plans;
-using RaftTorture.Worlds;
 using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Docker.Nodes;
 
 /// <summary>A node in its container, from the start to the end.</summary>
-internal sealed class ContainerProcess : IWorldProcess
+internal sealed class ContainerProcess : INodeProcess
 {
     /// <summary>The logging driver of all containers of a run. Every engine can read its logs back.</summary>
     public const string LogDriver = "json-file";
@@ -111,8 +110,8 @@ internal sealed class ContainerProcess : IWorldProcess
         {
             var all = new ContainerLogsParameters { Follow = true, ShowStdout = true, ShowStderr = true };
             using var output = _output ?? await _engine.Api.Containers.GetContainerLogsAsync(Container, all, cancellation);
-            await using var lines = new LogLines(_log.Write);
-            await using var errors = new LogLines(_log.Write);
+            await using var lines = new LineSplitter(_log.Write);
+            await using var errors = new LineSplitter(_log.Write);
             await output.CopyOutputToAsync(lines, lines, errors, cancellation);
         }
         catch (Exception lost) when (lost.IsOfEngine())

@@ -26,17 +26,13 @@ internal sealed class MemoryLimit(ContainerEngine engine, string container)
 
     /// <summary>Sets the limit, or removes it if null.</summary>
     /// <remarks>The engine cannot remove a limit while the container runs, so it is set to all of the machine's memory.</remarks>
-    /// <returns>The limit of the control group afterwards; null if there is none.</returns>
     /// <exception cref="KernelException">The engine refuses.</exception>
-    public async Task<long?> SetAsync(long? bytes, CancellationToken cancellation)
+    public async Task SetAsync(long? bytes, CancellationToken cancellation)
     {
         try
         {
-            var all = (await engine.Api.System.GetSystemInfoAsync(cancellation)).MemTotal;
-            await engine.Api.Containers.UpdateContainerAsync(container, new ContainerUpdateParameters { Memory = bytes ?? all, MemorySwap = bytes ?? all }, cancellation);
-            var stats = new SingleStats();
-            await engine.Api.Containers.GetContainerStatsAsync(container, new ContainerStatsParameters { Stream = false, OneShot = true }, stats, cancellation);
-            return stats.MemoryLimit == 0 || stats.MemoryLimit >= (ulong)all ? null : (long)stats.MemoryLimit;
+            var limit = bytes ?? (await engine.Api.System.GetSystemInfoAsync(cancellation)).MemTotal;
+            await engine.Api.Containers.UpdateContainerAsync(container, new() { Memory = limit, MemorySwap = limit }, cancellation);
         }
         catch (Exception refused) when (refused.IsOfEngine())
         {
@@ -47,11 +43,4 @@ internal sealed class MemoryLimit(ContainerEngine engine, string container)
     private string WordsOf(Exception refused) => refused is DockerApiException { StatusCode: HttpStatusCode.NotFound } && engine.IsPodman
         ? $"Podman {engine.About.Version} cannot change the limits of a running container"
         : refused.InOneLine();
-
-    private sealed class SingleStats : IProgress<ContainerStatsResponse>
-    {
-        public ulong MemoryLimit { get; private set; }
-
-        public void Report(ContainerStatsResponse value) => MemoryLimit = value.MemoryStats?.Limit ?? 0;
-    }
 }

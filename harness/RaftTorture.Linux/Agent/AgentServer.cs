@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
@@ -137,9 +136,9 @@ internal sealed class AgentServer(Stream input, Stream output, KernelServices se
             await services.DisposeAsync();
             return null;
         }
-        catch (AggregateException problems)
+        catch (KernelException problem)
         {
-            return string.Join("; ", problems.Flatten().InnerExceptions.Select(problem => problem.Message));
+            return problem.Message;
         }
     }
 

@@ -2,46 +2,25 @@ namespace RaftTorture.Linux.Cleanup;
 
 /// <summary>The services of a machine that keep state between requests, such as the queue that delays packets.</summary>
 /// <remarks>Disposes them in reverse order of creation. Each service undoes its changes.</remarks>
-internal sealed class KernelServices : IAsyncDisposable
+internal sealed class KernelServices : UndoLog
 {
-    private readonly Lock _gate = new();
-    private readonly Dictionary<Type, IAsyncDisposable> _services = [];
-    private readonly Stack<IAsyncDisposable> _created = [];
+    private readonly Dictionary<Type, object> _services = [];
 
     /// <summary>Returns the service of a type. Creates it on first use.</summary>
     public TService Get<TService>()
-        where TService : class, IAsyncDisposable, new()
+        where TService : class, new()
     {
-        lock (_gate)
+        lock (_services)
         {
             if (_services.TryGetValue(typeof(TService), out var known))
                 return (TService)known;
-            var service = new TService();
-            _services[typeof(TService)] = service;
-            _created.Push(service);
-            return service;
+            var service = _services[typeof(TService)] = new TService();
+            if (service is IAsyncDisposable slow)
+                Add(service, () => slow.DisposeAsync().AsTask());
+            else if (service is IDisposable quick)
+                Add(service, quick.Dispose);
+            return (TService)service;
         }
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        var problems = new List<Exception>();
-        while (_created.TryPop(out var service))
-        {
-            try
-            {
-                await service.DisposeAsync();
-            }
-            catch (Exception problem)
-            {
-                // A failure must not prevent the cleanup of the other services.
-                problems.Add(problem);
-            }
-        }
-
-        _services.Clear();
-        if (problems.Count > 0)
-            throw new AggregateException("not everything could be undone", problems);
     }
 }
 

@@ -14,16 +14,14 @@ namespace RaftTorture.Linux.Disks;
 /// </remarks>
 /// <param name="Mark">The text by which the names of the images are recognized.</param>
 /// <returns>How many there were.</returns>
-internal sealed record ClearAbandonedDisks(string Mark = ClearAbandonedDisks.ImageMark) : KernelRequest<int>
+internal sealed record ClearAbandonedDisks(string Mark = ClearAbandonedDisks.ImageMark) : KernelQuery<int>
 {
     public const string ImageMark = "raft-torture-disk";
 
-    private static readonly string[] Filesystems = ["ext4", "xfs"];
-
-    protected override Task<int> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override int Answer(KernelServices services)
     {
         var names = Directory.GetDirectories("/sys/block", "loop*").Select(block => Path.GetFileName(block)).Order(StringComparer.Ordinal);
-        return Task.FromResult(names.Where(HasMark).Count(TryClear));
+        return names.Where(HasMark).Count(TryClear);
     }
 
     /// <param name="name">Such as <c>loop3</c>.</param>
@@ -43,10 +41,7 @@ internal sealed record ClearAbandonedDisks(string Mark = ClearAbandonedDisks.Ima
             using var hold = SystemCalls.OpenForReading(device);
 
             // The mark is read again, because the device may have got another owner before it was opened.
-            return SystemCalls.TryLock(hold)
-                && HasMark(name)
-                && Filesystems.FirstOrDefault(each => Directory.Exists($"/sys/fs/{each}/{name}")) is { } filesystem
-                && Thaw(device, filesystem);
+            return SystemCalls.TryLock(hold) && HasMark(name) && AwaitUnmounted.IsMounted(device) && Thaw(device);
         }
         catch (KernelException)
         {
@@ -58,12 +53,12 @@ internal sealed record ClearAbandonedDisks(string Mark = ClearAbandonedDisks.Ima
     /// Thaws a device. A file system that was frozen when its last mount disappeared still exists in the kernel. Mounting the device makes
     /// it accessible again.
     /// </summary>
-    private static bool Thaw(string device, string filesystem)
+    private static bool Thaw(string device)
     {
         var place = Directory.CreateTempSubdirectory("raft-torture-thaw-").FullName;
         try
         {
-            if (SystemCalls.MountAt(device, place, filesystem, "") is var refused and not 0)
+            if (SystemCalls.MountAt(device, place, "ext4", "") is var refused and not 0)
                 throw SystemCalls.Failure($"mount {device}", refused);
             using var freeze = new FilesystemFreeze(MountedFilesystem.Of(place));
             return freeze.Thaw();

@@ -12,7 +12,7 @@ namespace RaftTorture.Linux.Disks;
 /// <param name="Directory">The data directory of a stopped node.</param>
 /// <param name="Damage">A flipped bit or a truncated end.</param>
 /// <param name="Seed">Determines the file and the position.</param>
-internal sealed record DamageFile(string Directory, DataDamage Damage, long Seed) : KernelRequest<DamageReport>
+internal sealed record DamageFile(string Directory, DataDamage Damage, long Seed) : KernelQuery<DamageReport>
 {
     /// <summary>The maximum number of bytes that are cut off a file.</summary>
     private const int LongestLossBytes = 4096;
@@ -31,7 +31,7 @@ internal sealed record DamageFile(string Directory, DataDamage Damage, long Seed
 
     protected override string FileFailure => $"cannot damage {Directory}";
 
-    protected override Task<DamageReport> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override DamageReport Answer(KernelServices services)
     {
         var random = new SeededRandom(Seed);
         var files = DurableFiles();
@@ -42,7 +42,7 @@ internal sealed record DamageFile(string Directory, DataDamage Damage, long Seed
         var used = Globs.IsEmpty ? before : UsedBytes(path);
         var offset = Damage == DataDamage.BitFlip ? FlipBit(path, used, ref random) : Truncate(path, used, ref random);
         var (after, hashAfter) = Read(path);
-        return Task.FromResult(new DamageReport(Path.GetRelativePath(Directory, path), offset, before, after, hashBefore, hashAfter));
+        return new DamageReport(Path.GetRelativePath(Directory, path), offset, before, after, hashBefore, hashAfter);
     }
 
     /// <summary>The files that can be damaged, which excludes empty ones. They are sorted, so that a seed repeats the choice.</summary>

@@ -98,7 +98,7 @@ internal sealed class DiskImage(string device, string path) : IDisposable
 internal sealed record UnflushedPage(long Offset, byte[] Cached, byte[] Stored);
 
 /// <summary>The images of the disks that <see cref="MakeLoopDisk"/> has made. No other disk is ever read or written.</summary>
-internal sealed class DiskImages : IAsyncDisposable
+internal sealed class DiskImages : IDisposable
 {
     private readonly ConcurrentDictionary<string, DiskImage> _images = [];
 
@@ -113,11 +113,10 @@ internal sealed class DiskImages : IAsyncDisposable
             image.Dispose();
     }
 
-    public ValueTask DisposeAsync()
+    public void Dispose()
     {
         foreach (var device in _images.Keys)
             Close(device);
-        return ValueTask.CompletedTask;
     }
 }
 

@@ -25,16 +25,16 @@ internal sealed record SurveyDisk(string Path, PowerTail Tail, string Spared) : 
 }
 
 /// <summary>Compares a disk that is mounted again with what <see cref="SurveyDisk"/> recorded.</summary>
-internal sealed record FindLosses(string Path) : KernelRequest<DiskLosses>
+internal sealed record FindLosses(string Path) : KernelQuery<DiskLosses>
 {
     protected override string FileFailure => $"cannot compare the files in {Path}";
 
-    protected override Task<DiskLosses> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override DiskLosses Answer(KernelServices services)
     {
         if (services.Get<DiskImages>().Find(Path) is not { BeforePowerCut: { } survey } image)
             throw new KernelException($"the files in {Path} were not recorded before the power cut");
         image.BeforePowerCut = null;
-        return Task.FromResult(survey.Finish());
+        return survey.Finish();
     }
 }
 

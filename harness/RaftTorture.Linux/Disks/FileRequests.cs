@@ -39,14 +39,14 @@ internal sealed record ClearDirectory(string Path) : KernelCommand
 }
 
 /// <summary>Counts the files below a directory.</summary>
-internal sealed record CountFiles(string Path) : KernelRequest<FileCount>
+internal sealed record CountFiles(string Path) : KernelQuery<FileCount>
 {
     protected override string FileFailure => $"cannot count the files of {Path}";
 
-    protected override Task<FileCount> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override FileCount Answer(KernelServices services)
     {
         var files = Directory.Exists(Path) ? DataFiles.Below(Path).ToArray() : [];
-        return Task.FromResult(new FileCount(files.Length, files.Sum(file => file.Length)));
+        return new FileCount(files.Length, files.Sum(file => file.Length));
     }
 }
 

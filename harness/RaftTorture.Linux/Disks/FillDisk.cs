@@ -17,21 +17,16 @@ internal sealed record FillDisk(string Path) : KernelCommand
         var filling = System.IO.Path.Combine(mountedFilesystem.OwnDirectory, "filling");
         DiskProbeFile.Make(mountedFilesystem); // It could not be created on a full disk.
         using var file = File.OpenHandle(filling, FileMode.OpenOrCreate, FileAccess.Write);
-        RegisterCleanup(services.Get<DiskCleanup>(), mountedFilesystem, filling);
+        var (cleanup, change) = (services.Get<DiskCleanup>(), (DiskCleanupKind.Filling, mountedFilesystem.Device));
+        if (!cleanup.Contains(change))
+            cleanup.Add(change, Free);
         Take(file, mountedFilesystem);
-    }
 
-    private static void RegisterCleanup(DiskCleanup cleanup, MountedFilesystem mountedFilesystem, string filling)
-    {
-        if (!cleanup.Contains(DiskCleanupKind.Filling, mountedFilesystem.Device))
+        void Free()
         {
-            cleanup.Add(DiskCleanupKind.Filling, mountedFilesystem.Device, () =>
-            {
-                // After an unmount there is nothing to free, and a released disk is gone.
-                if (Directory.Exists(System.IO.Path.GetDirectoryName(filling)))
-                    File.Delete(filling);
-                return Task.CompletedTask;
-            });
+            // After an unmount there is nothing to free, and a released disk is gone.
+            if (Directory.Exists(mountedFilesystem.OwnDirectory))
+                File.Delete(filling);
         }
     }
 

@@ -8,14 +8,14 @@ namespace RaftTorture.Linux.Disks;
 /// <remarks>Outside its data directory, only the files that it keeps open are seen.</remarks>
 /// <param name="Ignored">The name of a file in the data directory that is evidence for the harness, and not the node's data.</param>
 /// <param name="Within">How long ago the write may have been. It is no time of day, because the machine may have another clock.</param>
-internal sealed record FindWrittenFiles(int Pid, string DataPath, string Ignored, TimeSpan Within) : KernelRequest<WrittenFiles>
+internal sealed record FindWrittenFiles(int Pid, string DataPath, string Ignored, TimeSpan Within) : KernelQuery<WrittenFiles>
 {
     /// <inheritdoc cref="MeasureUsage.IsTracer"/>
     public bool IsTracer { get; init; }
 
     protected override string FileFailure => $"cannot compare the files in {DataPath}";
 
-    protected override Task<WrittenFiles> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override WrittenFiles Answer(KernelServices services)
     {
         var since = DateTime.UtcNow - Within;
         var own = DataFiles.Below(DataPath).Select(file => Path.GetRelativePath(DataPath, file.FullName)).ToList();
@@ -28,7 +28,7 @@ internal sealed record FindWrittenFiles(int Pid, string DataPath, string Ignored
             where !own.Exists(name => path.EndsWith($"/{name}", StringComparison.Ordinal))
             where IsWritten($"/proc/{pid}/root{path}", since)
             select path;
-        return Task.FromResult(new WrittenFiles(hasData, [.. elsewhere.Distinct()]));
+        return new WrittenFiles(hasData, [.. elsewhere.Distinct()]);
     }
 
     private static bool IsWritten(string path, DateTime since)

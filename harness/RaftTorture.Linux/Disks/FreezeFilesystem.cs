@@ -13,15 +13,11 @@ internal sealed record FreezeFilesystem(string Path) : KernelCommand
     {
         var mountedFilesystem = MountedFilesystem.ThatMayBeHarmed(Path);
         var cleanup = services.Get<DiskCleanup>();
-        if (cleanup.Contains(DiskCleanupKind.Freeze, mountedFilesystem.Device))
+        if (cleanup.Contains((DiskCleanupKind.Freeze, mountedFilesystem.Device)))
             return;
         var freeze = new FilesystemFreeze(mountedFilesystem);
         freeze.Freeze();
-        cleanup.Add(DiskCleanupKind.Freeze, mountedFilesystem.Device, () =>
-        {
-            freeze.Dispose();
-            return Task.CompletedTask;
-        });
+        cleanup.Add((DiskCleanupKind.Freeze, mountedFilesystem.Device), freeze.Dispose);
     }
 }
 

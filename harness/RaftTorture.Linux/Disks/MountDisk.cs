@@ -1,32 +1,33 @@
 using System.Diagnostics;
 using RaftTorture.Linux.Cleanup;
+using RaftTorture.Running;
 
 namespace RaftTorture.Linux.Disks;
 
 /// <summary>Mounts a disk, unless it is mounted there already. Replays the journal if necessary.</summary>
 /// <param name="Target">The mount point. Created if missing.</param>
-internal sealed record MountDisk(string Device, string Target, string Filesystem = "ext4") : KernelCommand
+internal sealed record MountDisk(string Device, string Target) : KernelCommand
 {
-    /// <summary>Whether the disk is mounted with the defaults of its file system, instead of <see cref="OptionsOf"/>.</summary>
+    /// <summary>Whether the disk is mounted with the defaults of its file system, instead of <see cref="Options"/>.</summary>
     public bool HasDefaultOptions { get; init; }
 
     protected override void Perform(KernelServices services)
     {
         var cleanup = services.Get<DiskCleanup>();
-        if (cleanup.Contains(DiskCleanupKind.Mount, Target))
+        if (cleanup.Contains((DiskCleanupKind.Mount, Target)))
             return;
         Directory.CreateDirectory(Target);
-        var error = SystemCalls.MountAt(Device, Target, Filesystem, HasDefaultOptions ? "" : OptionsOf(Filesystem));
+        var error = SystemCalls.MountAt(Device, Target, "ext4", HasDefaultOptions ? "" : Options);
         if (error != 0)
             throw SystemCalls.Failure($"mount {Device} at {Target}", error);
-        cleanup.Add(DiskCleanupKind.Mount, Target, () => UnmountDisk.UnmountAsync(Target, CancellationToken.None));
+        cleanup.Add((DiskCleanupKind.Mount, Target), () => UnmountDisk.UnmountAsync(Target, CancellationToken.None));
     }
 
     /// <summary>
     /// The mount options that prevent writes which the node did not request: by default ext4 commits its journal every 5 s and flushes
     /// renamed files at once.
     /// </summary>
-    internal static string OptionsOf(string filesystem) => filesystem == "ext4" ? "commit=300,noauto_da_alloc" : "";
+    public const string Options = "commit=300,noauto_da_alloc";
 }
 
 /// <summary>Unmounts what <see cref="MountDisk"/> mounted. Waits a few seconds for processes that still use it.</summary>
@@ -45,7 +46,7 @@ internal sealed record UnmountDisk(string Target) : KernelRequest<EmptyReply>
 
     protected override async Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
-        var wasMounted = await services.Get<DiskCleanup>().UndoAsync(DiskCleanupKind.Mount, Target);
+        var wasMounted = await services.Get<DiskCleanup>().UndoAsync((DiskCleanupKind.Mount, Target));
         if (RemovesTarget && wasMounted && !Directory.EnumerateFileSystemEntries(Target).Any())
             Directory.Delete(Target);
         return EmptyReply.It;
@@ -69,24 +70,20 @@ internal sealed record UnmountDisk(string Target) : KernelRequest<EmptyReply>
 /// system in <c>/sys/fs</c>.
 /// </summary>
 /// <param name="Device">Such as <c>/dev/loop3</c>.</param>
-internal sealed record AwaitUnmounted(string Device, string Filesystem = "ext4") : KernelRequest<EmptyReply>
+internal sealed record AwaitUnmounted(string Device) : KernelRequest<EmptyReply>
 {
+    private const string Mounted = "/sys/fs/ext4";
     private static readonly TimeSpan UnmountTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(2);
 
+    public static bool IsMounted(string device) => Directory.Exists($"{Mounted}/{Path.GetFileName(device)}");
+
     protected override async Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
-        var entry = $"/sys/fs/{Filesystem}/{Path.GetFileName(Device)}";
-        if (!Directory.Exists(Path.GetDirectoryName(entry)))
-            throw new KernelException($"the kernel does not show which {Filesystem} file systems are mounted: {Path.GetDirectoryName(entry)} is missing");
-        var start = Stopwatch.GetTimestamp();
-        while (Directory.Exists(entry))
-        {
-            if (Stopwatch.GetElapsedTime(start) > UnmountTimeout)
-                throw new KernelException($"{Device} is still mounted after {UnmountTimeout.TotalSeconds} s");
-            await Task.Delay(PollInterval, cancellation);
-        }
-
-        return EmptyReply.It;
+        if (!Directory.Exists(Mounted))
+            throw new KernelException($"the kernel does not show which file systems are mounted: {Mounted} is missing");
+        return await Waits.UntilAsync(() => !IsMounted(Device), UnmountTimeout, PollInterval, cancellation)
+            ? EmptyReply.It
+            : throw new KernelException($"{Device} is still mounted after {UnmountTimeout.TotalSeconds} s");
     }
 }

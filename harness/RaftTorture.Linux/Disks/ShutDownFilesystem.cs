@@ -28,7 +28,7 @@ internal sealed record FailFilesystem(string Path) : KernelRequest<EmptyReply>
     }
 }
 
-/// <summary>The shutdown ioctl of ext4 and xfs. All operations then fail with EIO until the file system is mounted again.</summary>
+/// <summary>The shutdown ioctl of ext4. All operations then fail with EIO until the file system is mounted again.</summary>
 internal static class FilesystemShutdown
 {
     public const byte FlushAll = 0, FlushJournal = 1, FlushNothing = 2;

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
@@ -6,7 +7,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace RaftTorture.Linux.Disks;
 
-/// <summary>Linux system calls for disks that .NET does not offer.</summary>
+/// <summary>Linux system calls that .NET does not offer, mostly for disks.</summary>
 internal static class SystemCalls
 {
     public const int Busy = 16;
@@ -96,8 +97,8 @@ internal static class SystemCalls
     public static int Control(SafeFileHandle handle, uint request, byte[]? argument = null) => Ioctl(handle, request, argument);
 
     /// <returns>0, or the error number.</returns>
-    public static int MountAt(string source, string target, string filesystem, string options) =>
-        Mount(Text(source), Text(target), Text(filesystem), 0, Text(options)) == 0 ? 0 : Marshal.GetLastPInvokeError();
+    public static int MountAt(string source, string target, string filesystem, string options, nuint flags = 0) =>
+        Mount(Text(source), Text(target), Text(filesystem), flags, Text(options)) == 0 ? 0 : Marshal.GetLastPInvokeError();
 
     /// <param name="isLazy">Whether a mount that is in use disappears from its path at once, and ends with its last user.</param>
     /// <returns>0, or the error number.</returns>
@@ -183,6 +184,22 @@ internal static class SystemCalls
         return length > 0 ? Encoding.UTF8.GetString(target[..(int)length]) : null;
     }
 
+    /// <summary>Creates a socket in the network namespace of the calling thread, with the arguments of socket(2).</summary>
+    public static Socket OpenSocket(int family, int type, int protocol) =>
+        NewSocket(family, type | CloseOnExec, protocol) is >= 0 and var descriptor
+            ? new Socket(new SafeSocketHandle(descriptor, ownsHandle: true))
+            : throw Failure("create a socket");
+
+    /// <summary>Waits until a descriptor can be read. Unlike .NET's methods, it does not round the time to milliseconds.</summary>
+    /// <returns>The events of poll(2); 0 after the timeout.</returns>
+    public static int WaitToRead(SafeHandle handle, double ms)
+    {
+        const short readable = 1;
+        var request = new PollRequest((int)handle.DangerousGetHandle(), readable, Seen: 0);
+        var time = new TimeSpec((nint)(ms / 1000), (nint)(ms % 1000 * 1e6));
+        return Poll(ref request, 1, time, 0) > 0 ? request.Seen : 0;
+    }
+
     public static KernelException Failure(string verb) => Failure(verb, Marshal.GetLastPInvokeError());
 
     public static KernelException Failure(string verb, int error) => new($"cannot {verb}: {Marshal.GetPInvokeErrorMessage(error)}");
@@ -255,4 +272,17 @@ internal static class SystemCalls
     /// <summary>A single <c>pwrite</c>, which may write less than it is given.</summary>
     [DllImport("libc", EntryPoint = "pwrite64", SetLastError = true)]
     public static extern nint WriteAt(SafeFileHandle file, byte[] data, nint bytes, long offset);
+
+    [DllImport("libc", EntryPoint = "unshare", SetLastError = true)]
+    public static extern int Unshare(int kinds);
+
+    [DllImport("libc", EntryPoint = "socket", SetLastError = true)]
+    private static extern int NewSocket(int family, int type, int protocol);
+
+    [DllImport("libc", EntryPoint = "ppoll")]
+    private static extern int Poll(ref PollRequest request, nuint count, in TimeSpec time, nint signals);
+
+    private readonly record struct PollRequest(int Descriptor, short Wanted, short Seen);
+
+    public readonly record struct TimeSpec(nint Seconds, nint Nanoseconds);
 }

@@ -30,13 +30,13 @@ internal sealed record MarkDisk(string Path) : KernelCommand
 /// Writes a marker file of random bytes (the unflushed witness) to the file system of a path, without an fsync. A power cut must lose it.
 /// </summary>
 /// <param name="Path">Any path on the file system.</param>
-internal sealed record PlaceWitness(string Path, int Bytes) : KernelRequest<WitnessReading>
+internal sealed record PlaceWitness(string Path, int Bytes) : KernelQuery<WitnessReading>
 {
     internal const string Unflushed = "unflushed";
 
     protected override string FileFailure => $"the marker file cannot be written to the disk of {Path}";
 
-    protected override Task<WitnessReading> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override WitnessReading Answer(KernelServices services)
     {
         var filesystem = MountedFilesystem.Of(Path);
         var directory = filesystem.OwnDirectory;
@@ -49,21 +49,21 @@ internal sealed record PlaceWitness(string Path, int Bytes) : KernelRequest<Witn
         // It must not be truncated, because ext4 by default writes a truncated file back when it is closed.
         using var file = File.OpenHandle(System.IO.Path.Combine(directory, Unflushed), FileMode.CreateNew, FileAccess.Write);
         RandomAccess.Write(file, unflushed, 0);
-        return Task.FromResult(new WitnessReading(flushed, WitnessReading.HashOf(unflushed), Bytes));
+        return new WitnessReading(flushed, WitnessReading.HashOf(unflushed), Bytes);
     }
 }
 
 /// <summary>Reads the markers of <see cref="MarkDisk"/> and <see cref="PlaceWitness"/>, if they exist.</summary>
-internal sealed record ReadWitness(string Path) : KernelRequest<WitnessReading>
+internal sealed record ReadWitness(string Path) : KernelQuery<WitnessReading>
 {
-    protected override Task<WitnessReading> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override WitnessReading Answer(KernelServices services)
     {
         var filesystem = MountedFilesystem.Of(Path);
         var unflushed = Read(System.IO.Path.Combine(filesystem.OwnDirectory, PlaceWitness.Unflushed));
-        return Task.FromResult(new WitnessReading(
+        return new WitnessReading(
             MarkDisk.ReadHash(filesystem),
             unflushed is null ? null : WitnessReading.HashOf(unflushed),
-            unflushed?.Length ?? 0));
+            unflushed?.Length ?? 0);
     }
 
     private static byte[]? Read(string path)

@@ -20,23 +20,17 @@ internal sealed record ReadFirewall : KernelRequest<FirewallState>
 }
 
 /// <summary>Creates a firewall to test whether that is possible, and removes it.</summary>
-internal sealed record TryFirewall : KernelRequest<Ability>
+internal sealed record TryFirewall : KernelTrial
 {
-    private const string Remedy = "apt-get install nftables, on Linux 5.12 or later with CONFIG_NF_TABLES_BRIDGE, as root or in a user namespace";
-
-    protected override async Task<Ability> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override async Task<string> TryAsync(KernelServices services, CancellationToken cancellation)
     {
         await using var firewall = new FirewallService { Host = services.Get<FirewallService>().Host };
-        try
-        {
-            await firewall.ReadAsync(cancellation);
-            return new(true, firewall.Host is null ? "nftables, one table of family bridge" : "nftables, on the input of each host");
-        }
-        catch (KernelException refused)
-        {
-            return Ability.Missing(refused.Message, Remedy);
-        }
+        await firewall.ReadAsync(cancellation);
+        return firewall.Host is null ? "nftables, one table of family bridge" : "nftables, on the input of each host";
     }
+
+    protected override string RemedyFor(string failure) =>
+        "apt-get install nftables, on Linux 5.12 or later with CONFIG_NF_TABLES_BRIDGE, as root or in a user namespace";
 }
 
 /// <summary>All blocked links. The whole partition is one value, so that it starts and ends atomically.</summary>

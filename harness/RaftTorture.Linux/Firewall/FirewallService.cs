@@ -69,7 +69,7 @@ internal sealed class FirewallService : IAsyncDisposable
 
     private async Task<NftSession> OpenAsync(CancellationToken cancellation)
     {
-        var nft = NftSession.Start();
+        var nft = new NftSession();
         try
         {
             await CreateAsync(nft, FirewallText.DropFamily(Host), FirewallText.CreateDrops(_table, Host), cancellation);

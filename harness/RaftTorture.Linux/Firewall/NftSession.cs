@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using System.Diagnostics;
 using RaftTorture.Linux.Programs;
 
@@ -13,27 +12,15 @@ internal sealed class NftSession : IDisposable
     private readonly Process _process;
     private readonly ConcurrentQueue<string> _errors = new();
 
-    private NftSession(Process process)
-    {
-        _process = process;
-        process.ErrorDataReceived += (_, line) => AddError(line.Data);
-        process.BeginErrorReadLine();
-    }
-
     /// <exception cref="KernelException"><c>nft</c> is not installed.</exception>
-    public static NftSession Start()
+    public NftSession()
     {
-        try
-        {
-            // An interactive nft saves its commands in $HOME/.nft.history. No file can be created below /dev/null.
-            var start = KernelPrograms.StartInfoOf("nft", ["-j", "-i"]);
-            start.Environment["HOME"] = "/dev/null";
-            return new NftSession(Process.Start(start)!);
-        }
-        catch (Win32Exception missing)
-        {
-            throw new KernelException($"nft cannot be run: {missing.Message}", missing);
-        }
+        // An interactive nft saves its commands in $HOME/.nft.history. No file can be created below /dev/null.
+        var start = KernelPrograms.StartInfoOf("nft", ["-j", "-i"]);
+        start.Environment["HOME"] = "/dev/null";
+        _process = KernelPrograms.Start(start);
+        _process.ErrorDataReceived += (_, line) => AddError(line.Data);
+        _process.BeginErrorReadLine();
     }
 
     public bool HasEnded => _process.HasExited;

@@ -32,14 +32,14 @@ internal sealed record UseHostRules(HostRules Rules) : KernelCommand
 /// Checks that a node's ports are free on this machine, and that its peers are reached from its address. It sends no packets.
 /// </summary>
 /// <param name="Peers">The addresses of the other nodes.</param>
-internal sealed record InspectHost(string Address, ImmutableArray<string> Peers, ImmutableArray<int> Ports) : KernelRequest<HostState>
+internal sealed record InspectHost(string Address, ImmutableArray<string> Peers, ImmutableArray<int> Ports) : KernelQuery<HostState>
 {
     private const int DiscardPort = 9;
 
-    protected override Task<HostState> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override HostState Answer(KernelServices services)
     {
         var taken = Ports.Where(port => !FindFreePorts.IsFree(IPAddress.Parse(Address), port));
-        return Task.FromResult(new HostState([.. taken], [.. Peers.Where(peer => SourceFor(peer) != Address)]));
+        return new HostState([.. taken], [.. Peers.Where(peer => SourceFor(peer) != Address)]);
     }
 
     private static string? SourceFor(string peer)

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Threading.Channels;
 using RaftTorture.Linux.Cleanup;
@@ -16,12 +15,12 @@ namespace RaftTorture.Linux.Hosts;
 /// <param name="Directory">Its working directory.</param>
 /// <returns>Its process id.</returns>
 internal sealed record StartNode(ImmutableArray<string> Command, ImmutableSortedDictionary<string, string> Variables, string Directory)
-    : KernelRequest<int>
+    : KernelQuery<int>
 {
     /// <summary>Whether its standard input ends at once.</summary>
     public bool HasEmptyInput { get; init; }
 
-    protected override Task<int> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override int Answer(KernelServices services)
     {
         var start = KernelPrograms.StartInfoOf("setsid", ["--", .. Command]);
         start.WorkingDirectory = Directory;
@@ -29,7 +28,7 @@ internal sealed record StartNode(ImmutableArray<string> Command, ImmutableSorted
             start.Environment[name] = value;
         var pid = services.Get<HostedNodes>().Start(start, HasEmptyInput);
         services.Get<RegisteredProcesses>().Register(pid);
-        return Task.FromResult(pid);
+        return pid;
     }
 }
 
@@ -71,20 +70,13 @@ internal sealed class HostedNodes : IAsyncDisposable
     /// <exception cref="KernelException">It cannot be started.</exception>
     public int Start(ProcessStartInfo start, bool hasEmptyInput)
     {
-        try
-        {
-            var (process, lines) = (Process.Start(start)!, Channel.CreateBounded<string>(MaxUnreadLines));
-            if (hasEmptyInput)
-                process.StandardInput.Close();
-            _nodes[process.Id] = (process, ProcessIdentity.Of(process.Id), lines);
-            Task.WhenAll(CopyAsync(process.StandardOutput, lines), CopyAsync(process.StandardError, lines))
-                .ContinueWith(_ => lines.Writer.Complete(), TaskScheduler.Default);
-            return process.Id;
-        }
-        catch (Win32Exception refused)
-        {
-            throw new KernelException(refused.Message, refused);
-        }
+        var (process, lines) = (KernelPrograms.Start(start), Channel.CreateBounded<string>(MaxUnreadLines));
+        if (hasEmptyInput)
+            process.StandardInput.Close();
+        _nodes[process.Id] = (process, ProcessIdentity.Of(process.Id), lines);
+        Task.WhenAll(CopyAsync(process.StandardOutput, lines), CopyAsync(process.StandardError, lines))
+            .ContinueWith(_ => lines.Writer.Complete(), TaskScheduler.Default);
+        return process.Id;
     }
 
     public void BeginShutdown(int pid, TimeSpan timeout) =>

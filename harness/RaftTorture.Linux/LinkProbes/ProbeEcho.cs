@@ -9,17 +9,17 @@ namespace RaftTorture.Linux.LinkProbes;
 /// <param name="Address">The address of its node.</param>
 /// <param name="Peers">The addresses of the other nodes. Nobody else gets an answer.</param>
 /// <returns>Its UDP port.</returns>
-internal sealed record StartEcho(string Address, ImmutableArray<string> Peers) : KernelRequest<int>
+internal sealed record StartEcho(string Address, ImmutableArray<string> Peers) : KernelQuery<int>
 {
-    protected override Task<int> PerformAsync(KernelServices services, CancellationToken cancellation) => Task.FromResult(
-        services.Get<ProbeEcho>().Start(IPAddress.Parse(Address), [.. Peers.Select(peer => IPAddress.Parse(peer))]));
+    protected override int Answer(KernelServices services) =>
+        services.Get<ProbeEcho>().Start(IPAddress.Parse(Address), [.. Peers.Select(peer => IPAddress.Parse(peer))]);
 }
 
 /// <summary>
 /// Echoes the probes of other machines unchanged. The return path is exempt from faults, so the sender measures only the outbound path.
 /// </summary>
 /// <remarks>The receiver cannot measure a delay itself, because two machines have no common clock.</remarks>
-internal sealed class ProbeEcho : IAsyncDisposable
+internal sealed class ProbeEcho : IDisposable
 {
     private const int BufferBytes = 4 * 1024 * 1024;
 
@@ -34,11 +34,7 @@ internal sealed class ProbeEcho : IAsyncDisposable
         return ((IPEndPoint)_socket.LocalEndPoint!).Port;
     }
 
-    public ValueTask DisposeAsync()
-    {
-        _socket.Dispose();
-        return ValueTask.CompletedTask;
-    }
+    public void Dispose() => _socket.Dispose();
 
     private void Serve(IReadOnlyList<IPAddress> peers)
     {

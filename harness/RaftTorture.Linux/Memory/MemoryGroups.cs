@@ -18,7 +18,7 @@ internal sealed class MemoryGroups : IAsyncDisposable
     /// <exception cref="KernelException">There are no control groups here, or this user may not create any.</exception>
     public MemoryGroup Make(int pid, string name)
     {
-        var hierarchy = MemoryHierarchy.Find() ?? throw new KernelException("the kernel has no memory control groups");
+        var hierarchy = MemoryHierarchy.Demand();
         try
         {
             if (hierarchy.IsVersion2)
@@ -39,16 +39,9 @@ internal sealed class MemoryGroups : IAsyncDisposable
     /// <returns>How many were removed.</returns>
     public static int RemoveEmpty()
     {
-        if (MemoryHierarchy.Find() is not { } hierarchy)
-            return 0;
-        try
-        {
-            return Directory.GetDirectories(hierarchy.Root, $"{MemoryGroup.Prefix}*").Count(RemoveAbandoned);
-        }
-        catch (Exception denied) when (denied is IOException or UnauthorizedAccessException)
-        {
-            return 0;
-        }
+        var groups = MemoryHierarchy.Find() is { } hierarchy ? KernelFiles.ListEntries(hierarchy.Root) : [];
+        return groups.Where(group => Path.GetFileName(group).StartsWith(MemoryGroup.Prefix, StringComparison.Ordinal))
+            .Count(RemoveAbandoned);
     }
 
     /// <summary>Kills the processes that are still in the groups, because a group with processes cannot be removed.</summary>

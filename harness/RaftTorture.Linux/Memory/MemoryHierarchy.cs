@@ -13,22 +13,16 @@ internal sealed record MemoryHierarchy(string Root, bool IsVersion2)
     /// <summary>The hierarchy, or null if there is none.</summary>
     public static MemoryHierarchy? Find() => Places.Select(At).FirstOrDefault(found => found is not null);
 
-    /// <summary>The group of a process, or null if the process is gone or its group is not visible.</summary>
-    public MemoryGroup? GroupOf(int pid)
+    /// <exception cref="KernelException">There is none.</exception>
+    public static MemoryHierarchy Demand() => Find() ?? throw new KernelException("the kernel has no memory control groups");
+
+    /// <exception cref="IOException">The process is gone, or its group is not visible.</exception>
+    public MemoryGroup GroupOf(int pid)
     {
-        try
-        {
-            var named = Root + PathOf(pid);
-            return Holds(named, pid) ? new MemoryGroup(named, IsVersion2)
-                // In a cgroup namespace the path is not relative to the root, so search for the process instead.
-                : Directory.EnumerateDirectories(Root, "*", SearchOption.AllDirectories).FirstOrDefault(group => Holds(group, pid)) is { } found
-                    ? new MemoryGroup(found, IsVersion2)
-                    : null;
-        }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
+        // In a cgroup namespace the path is not relative to the root, so the process may have to be searched for.
+        var groups = Directory.EnumerateDirectories(Root, "*", SearchOption.AllDirectories).Prepend(Root + PathOf(pid));
+        var found = groups.FirstOrDefault(group => Holds(group, pid)) ?? throw new IOException("its control group was not found");
+        return new MemoryGroup(found, IsVersion2);
     }
 
     private static MemoryHierarchy? At(string place) =>

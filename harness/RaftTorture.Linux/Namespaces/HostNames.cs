@@ -1,8 +1,8 @@
 using System.ComponentModel;
 using System.Net;
-using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
+using RaftTorture.Linux.Disks;
 
 namespace RaftTorture.Linux.Namespaces;
 
@@ -31,9 +31,10 @@ internal sealed class HostNames : IDisposable
         try
         {
             var others = File.ReadLines(HostsFile).Where(line => !line.Split(' ', '\t').Any(addresses.ContainsKey));
-            Check(Mount(null, Text("/"), null, Recursive | Shared, 0));
-            Check(Unshare(NewMounts));
-            Check(Mount(null, Text("/"), null, Recursive | Slave, 0));
+            Mount("", "/", Recursive | Shared);
+            if (SystemCalls.Unshare(NewMounts) != 0)
+                throw SystemCalls.Failure("create a mount namespace");
+            Mount("", "/", Recursive | Slave);
             KeepLookupsLocal();
             return new(Cover(HostsFile, [.. addresses.Select(host => LineOf(host.Key, host.Value)), .. others]), [.. addresses.Keys]);
         }
@@ -66,7 +67,7 @@ internal sealed class HostNames : IDisposable
         if (File.Exists(SwitchFile))
             Cover(SwitchFile, [.. File.ReadLines(SwitchFile).Select(WithLocalSources)]).Dispose();
         if (Directory.Exists(CacheDaemon))
-            Check(Mount(Text("tmpfs"), Text(CacheDaemon), Text("tmpfs"), 0, 0));
+            Mount("tmpfs", CacheDaemon, flags: 0, "tmpfs");
 
         // The C library skips myhostname if it is not installed.
         static string WithLocalSources(string line) => line.Split(':')[0].Trim() != "hosts" ? line
@@ -83,7 +84,7 @@ internal sealed class HostNames : IDisposable
             File.WriteAllLines(file, lines);
             if (OperatingSystem.IsLinux())
                 File.SetUnixFileMode(file, File.GetUnixFileMode(path) | UnixFileMode.UserWrite);
-            Check(Mount(Text(file), Text(path), null, Bind, 0));
+            Mount(file, path, Bind);
             return File.OpenHandle(file, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
         }
         finally
@@ -93,17 +94,9 @@ internal sealed class HostNames : IDisposable
         }
     }
 
-    private static byte[] Text(string text) => Encoding.UTF8.GetBytes($"{text}\0");
-
-    private static void Check(int result)
+    private static void Mount(string source, string target, nuint flags, string filesystem = "")
     {
-        if (result != 0)
-            throw new Win32Exception(Marshal.GetLastPInvokeError());
+        if (SystemCalls.MountAt(source, target, filesystem, "", flags) is var error and not 0)
+            throw new Win32Exception(error);
     }
-
-    [DllImport("libc", EntryPoint = "unshare", SetLastError = true)]
-    private static extern int Unshare(int kinds);
-
-    [DllImport("libc", EntryPoint = "mount", SetLastError = true)]
-    private static extern int Mount(byte[]? source, byte[] target, byte[]? filesystem, nuint flags, nint options);
 }

@@ -1,7 +1,7 @@
-using System.ComponentModel;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using RaftTorture.Linux.Disks;
 
 namespace RaftTorture.Linux.Namespaces;
 
@@ -15,20 +15,21 @@ internal static class NamespaceThread
     /// <exception cref="KernelException">There is no such namespace, or it cannot be entered.</exception>
     public static TResult Do<TResult>(string path, Func<TResult> work) => OnNewThread(() =>
     {
-        Enter(path);
+        using var space = SystemCalls.OpenForReading(path);
+        Enter(space);
         return work();
     });
 
     /// <summary>Creates a namespace like <see cref="Unshare()"/>, which exists as long as the handle is open.</summary>
     /// <exception cref="KernelException">The namespace cannot be created.</exception>
-    public static SafeFileHandle Create() => OnNewThread(() => Open(Unshare()));
+    public static SafeFileHandle Create() => OnNewThread(() => SystemCalls.OpenForReading(Unshare()));
 
     /// <summary>Moves the calling thread into a new namespace that contains only a loopback interface, which is down.</summary>
     /// <returns>The path of the namespace. Valid as long as the thread lives.</returns>
     public static string Unshare()
     {
-        if (Unshare(NewNetwork) != 0)
-            throw Refused("a network namespace cannot be created");
+        if (SystemCalls.Unshare(NewNetwork) != 0)
+            throw SystemCalls.Failure("create a network namespace");
         return $"/proc/{Environment.ProcessId}/task/{ThreadId()}/ns/net";
     }
 
@@ -38,15 +39,16 @@ internal static class NamespaceThread
     /// <exception cref="KernelException">The namespace cannot be entered, or there are too many open files.</exception>
     public static Socket CreateSocket(SafeFileHandle space, SocketType type, int family, int protocol)
     {
-        const int closeOnExec = 0x80000;
-        using var home = Open("/proc/thread-self/ns/net");
-        if (SetNamespace((int)space.DangerousGetHandle(), NewNetwork) != 0)
-            throw Refused("a network namespace cannot be entered");
-        var descriptor = NewSocket(family, (type == SocketType.Stream ? 1 : 2) | closeOnExec, protocol);
-        var failure = descriptor < 0 ? Refused("a socket cannot be created") : null;
-        if (SetNamespace((int)home.DangerousGetHandle(), NewNetwork) != 0)
-            failure = Refused("a network namespace cannot be left");
-        return failure is null ? new Socket(new SafeSocketHandle(descriptor, ownsHandle: true)) : throw failure;
+        using var home = SystemCalls.OpenForReading("/proc/thread-self/ns/net");
+        Enter(space);
+        try
+        {
+            return SystemCalls.OpenSocket(family, type == SocketType.Stream ? 1 : 2, protocol);
+        }
+        finally
+        {
+            Enter(home);
+        }
     }
 
     private static TResult OnNewThread<TResult>(Func<TResult> work)
@@ -69,35 +71,14 @@ internal static class NamespaceThread
         return done.Task.GetAwaiter().GetResult();
     }
 
-    private static void Enter(string path)
+    private static void Enter(SafeFileHandle space)
     {
-        using var handle = Open(path);
-        if (SetNamespace((int)handle.DangerousGetHandle(), NewNetwork) != 0)
-            throw Refused($"{path} cannot be entered");
+        if (SetNamespace(space, NewNetwork) != 0)
+            throw SystemCalls.Failure("enter a network namespace");
     }
-
-    private static SafeFileHandle Open(string path)
-    {
-        try
-        {
-            return File.OpenHandle(path);
-        }
-        catch (Exception missing) when (missing is IOException or UnauthorizedAccessException)
-        {
-            throw new KernelException($"{path} is not an accessible namespace: {missing.Message}", missing);
-        }
-    }
-
-    private static KernelException Refused(string what) => new($"{what}: {new Win32Exception(Marshal.GetLastPInvokeError()).Message}");
 
     [DllImport("libc", EntryPoint = "setns", SetLastError = true)]
-    private static extern int SetNamespace(int descriptor, int kind);
-
-    [DllImport("libc", EntryPoint = "unshare", SetLastError = true)]
-    private static extern int Unshare(int kinds);
-
-    [DllImport("libc", EntryPoint = "socket", SetLastError = true)]
-    private static extern int NewSocket(int family, int type, int protocol);
+    private static extern int SetNamespace(SafeFileHandle space, int kind);
 
     [DllImport("libc", EntryPoint = "gettid")]
     private static extern int ThreadId();

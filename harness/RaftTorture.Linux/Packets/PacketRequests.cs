@@ -14,10 +14,9 @@ internal sealed record ShapePackets(ImmutableArray<ShapedPair> Pairs, long Seed)
 }
 
 /// <summary>Reads what happened to packets since the last change.</summary>
-internal sealed record CountPackets : KernelRequest<PacketCounts>
+internal sealed record CountPackets : KernelQuery<PacketCounts>
 {
-    protected override Task<PacketCounts> PerformAsync(KernelServices services, CancellationToken cancellation) =>
-        Task.FromResult(services.Get<PacketQueueService>().Counts);
+    protected override PacketCounts Answer(KernelServices services) => services.Get<PacketQueueService>().Counts;
 }
 
 /// <summary>Removes the queue rules of killed harnesses. Those of running ones stay.</summary>
@@ -29,26 +28,20 @@ internal sealed record SweepPacketRules : KernelRequest<int>
 }
 
 /// <summary>Tests whether packets can be shaped, with two unused addresses.</summary>
-internal sealed record TryPackets : KernelRequest<Ability>
+internal sealed record TryPackets : KernelTrial
 {
-    private const string Remedy =
-        $"apt-get install iptables, on a kernel with CONFIG_NETFILTER_NETLINK_QUEUE and NETFILTER_XT_TARGET_NFQUEUE; {BridgeNetfilter.Remedy}";
-
     private static readonly PacketShape Slow = new(1, 0, null, 0, 1, 0, 0, 0);
 
-    protected override async Task<Ability> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override async Task<string> TryAsync(KernelServices services, CancellationToken cancellation)
     {
         await using var queue = new PacketQueueService { Host = services.Get<PacketQueueService>().Host };
-        try
-        {
-            await queue.ShapeAsync([new ShapedPair(new AddressPair("192.0.2.1", "192.0.2.2"), Slow)], 0, cancellation);
-            return new Ability(true, "NFQUEUE and a shaper in user space");
-        }
-        catch (KernelException refused)
-        {
-            return Ability.Missing(refused.Message, Remedy);
-        }
+        await queue.ShapeAsync([new ShapedPair(new AddressPair("192.0.2.1", "192.0.2.2"), Slow)], 0, cancellation);
+        return "NFQUEUE and a shaper in user space";
     }
+
+    protected override string RemedyFor(string failure) =>
+        "apt-get install iptables, on a kernel with CONFIG_NETFILTER_NETLINK_QUEUE and NETFILTER_XT_TARGET_NFQUEUE; "
+        + BridgeNetfilter.Remedy;
 }
 
 /// <summary>One direction between two nodes, and how its packets are treated.</summary>

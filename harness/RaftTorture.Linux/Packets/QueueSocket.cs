@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using System.Net.Sockets;
-using System.Runtime.InteropServices;
+using RaftTorture.Linux.Disks;
 
 namespace RaftTorture.Linux.Packets;
 
@@ -10,13 +10,11 @@ internal sealed class QueueSocket : IDisposable
     private const int Netlink = 16;
     private const int Netfilter = 12;
     private const int Raw = 3;
-    private const int CloseOnExec = 0x80000;
     private const int SocketLevel = 1;
     private const int ForcedReceiveBuffer = 33;
     private const int NetlinkLevel = 270;
     private const int NoOverrunErrors = 5;
     private const int BufferBytes = 16 * 1024 * 1024;
-    private const short Readable = 1;
     private const uint QueueLength = 65536;
     private const int Busy = 16;
 
@@ -46,12 +44,7 @@ internal sealed class QueueSocket : IDisposable
     }
 
     /// <summary>Waits for a message, at most this long.</summary>
-    public bool Wait(double ms)
-    {
-        var poll = new PollDescriptor { Descriptor = (int)_socket.SafeHandle.DangerousGetHandle(), Events = Readable };
-        var time = new TimeSpec { Seconds = (long)(ms / 1000), Nanoseconds = (long)(ms % 1000 * 1e6) };
-        return Poll(ref poll, 1, ref time, 0) > 0;
-    }
+    public bool Wait(double ms) => SystemCalls.WaitToRead(_socket.SafeHandle, ms) != 0;
 
     /// <summary>Receives a message if there is one.</summary>
     /// <returns>Its length; 0 if there is none.</returns>
@@ -73,10 +66,8 @@ internal sealed class QueueSocket : IDisposable
 
     private static Socket OpenNetlink()
     {
-        var descriptor = OpenSocket(Netlink, Raw | CloseOnExec, Netfilter);
-        if (descriptor < 0)
-            throw new KernelException($"no netlink socket: {new Win32Exception(Marshal.GetLastPInvokeError()).Message}");
-        var socket = new Socket(new SafeSocketHandle(descriptor, ownsHandle: true)) { Blocking = false };
+        var socket = SystemCalls.OpenSocket(Netlink, Raw, Netfilter);
+        socket.Blocking = false;
         socket.SetRawSocketOption(NetlinkLevel, NoOverrunErrors, BitConverter.GetBytes(1));
         Enlarge(socket);
         return socket;
@@ -109,24 +100,5 @@ internal sealed class QueueSocket : IDisposable
             throw new KernelException(error == Busy
                 ? $"queue {Number} is taken"
                 : $"the kernel provides no packet queue: {new Win32Exception(error).Message}");
-    }
-
-    [DllImport("libc", EntryPoint = "socket", SetLastError = true)]
-    private static extern int OpenSocket(int family, int type, int protocol);
-
-    [DllImport("libc", EntryPoint = "ppoll", SetLastError = true)]
-    private static extern int Poll(ref PollDescriptor descriptors, ulong count, ref TimeSpec time, nint signals);
-
-    private struct PollDescriptor
-    {
-        public int Descriptor;
-        public short Events;
-        public short Seen;
-    }
-
-    private struct TimeSpec
-    {
-        public long Seconds;
-        public long Nanoseconds;
     }
 }

@@ -30,10 +30,9 @@ internal sealed record WatchPoints(int Pid, string Directory, ImmutableArray<int
 /// <param name="Others">The data directories of all processes that are stopped as well, at the same moment.</param>
 /// <param name="Seed">Selects one of the points that the processes have passed, if the fault names none.</param>
 /// <returns>The id for <see cref="AwaitPoint"/>.</returns>
-internal sealed record ArmPoint(ImmutableArray<string> Directories, PointFault Strike, ImmutableArray<string> Others, long Seed = 0) : KernelRequest<int>
+internal sealed record ArmPoint(ImmutableArray<string> Directories, PointFault Strike, ImmutableArray<string> Others, long Seed = 0) : KernelQuery<int>
 {
-    protected override Task<int> PerformAsync(KernelServices services, CancellationToken cancellation) =>
-        Task.FromResult(services.Get<PointWatches>().Arm(this));
+    protected override int Answer(KernelServices services) => services.Get<PointWatches>().Arm(this);
 }
 
 /// <summary>Waits until an armed fault has been injected, and disarms it if that takes too long.</summary>
@@ -50,8 +49,7 @@ internal sealed record AwaitPoint(int Id, int PatienceMs) : KernelRequest<PointR
 internal sealed record PointReached(string? Directory, string Words, bool IsSeen);
 
 /// <summary>Counts the points that the processes of a data directory have passed, in the order of their first passing.</summary>
-internal sealed record CountPoints(string Directory) : KernelRequest<ImmutableArray<PointCount>>
+internal sealed record CountPoints(string Directory) : KernelQuery<ImmutableArray<PointCount>>
 {
-    protected override Task<ImmutableArray<PointCount>> PerformAsync(KernelServices services, CancellationToken cancellation) =>
-        Task.FromResult(services.Get<PointWatches>().Count(Directory));
+    protected override ImmutableArray<PointCount> Answer(KernelServices services) => services.Get<PointWatches>().Count(Directory);
 }

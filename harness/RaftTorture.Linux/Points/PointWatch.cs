@@ -84,7 +84,7 @@ internal sealed class PointWatch(
         {
             while (!IsOver)
             {
-                var events = Poll();
+                var events = SystemCalls.WaitToRead(listener, PollMs);
                 if ((events & HasCall) != 0 && HeldCall.Next(listener) is { } call)
                     Handle(call);
                 else if ((events & HungUp) != 0)
@@ -237,20 +237,11 @@ internal sealed class PointWatch(
         return _sockets[socket] = call.Ports().Any(process.PeerPorts.Contains);
     }
 
-    private short Poll()
-    {
-        var request = new PollRequest { Descriptor = (int)listener.DangerousGetHandle(), Wanted = HasCall };
-        return Poll(ref request, 1, PollMs) > 0 ? request.Seen : (short)0;
-    }
-
     [DllImport("libc", EntryPoint = "ioctl")]
     private static extern int Control(SafeFileHandle listener, nuint request, nuint value);
 
     [DllImport("libc", EntryPoint = "setpriority")]
     private static extern int SetPriority(int which, int who, int value);
-
-    [DllImport("libc", EntryPoint = "poll")]
-    private static extern int Poll(ref PollRequest request, nuint count, int timeoutMs);
 
     /// <summary>What happens to all fsyncs from now on.</summary>
     private enum Flushes
@@ -258,13 +249,5 @@ internal sealed class PointWatch(
         Pass,
         Wait,
         Fail,
-    }
-
-    [StructLayout(LayoutKind.Sequential)]
-    private struct PollRequest
-    {
-        public int Descriptor;
-        public short Wanted;
-        public short Seen;
     }
 }

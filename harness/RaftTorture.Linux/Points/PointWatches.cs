@@ -1,9 +1,5 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
-using System.Globalization;
-using Microsoft.Win32.SafeHandles;
-using RaftTorture.Linux.Cleanup;
-using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Scenarios;
 using RaftTorture.Scenarios.Faults.Points;
@@ -11,7 +7,7 @@ using RaftTorture.Scenarios.Faults.Points;
 namespace RaftTorture.Linux.Points;
 
 /// <summary>The watched processes of a machine, the points that they have passed, and the armed faults.</summary>
-internal sealed class PointWatches : IAsyncDisposable
+internal sealed class PointWatches : IDisposable
 {
     private static readonly TimeSpan AttachTimeout = TimeSpan.FromSeconds(10);
 
@@ -86,11 +82,10 @@ internal sealed class PointWatches : IAsyncDisposable
             return [.. _passed.GetValueOrDefault(directory, [])];
     }
 
-    public ValueTask DisposeAsync()
+    public void Dispose()
     {
         lock (_gate)
             _watches.ForEach(watch => watch.Dispose());
-        return ValueTask.CompletedTask;
     }
 
     /// <summary>Records that a process is at a point.</summary>
@@ -147,13 +142,11 @@ internal sealed class PendingStrike(ArmPoint order, bool isDrawn)
 
     public ImmutableArray<string> Others => order.Others;
 
-    public ImmutableArray<string> Directories => order.Directories;
-
     public Task<PointReached> Reached => _reached.Task;
 
     /// <summary>Counts a point. Returns true once, when the fault is due.</summary>
     public bool IsDueAt(string directory, SystemCallPoint point) =>
-        _left > 0 && Directories.Contains(directory) && (_acceptsAny || point.IsMeantBy(Strike.Point!)) && --_left == 0;
+        _left > 0 && order.Directories.Contains(directory) && (_acceptsAny || point.IsMeantBy(Strike.Point!)) && --_left == 0;
 
     /// <summary>Arms the fault again for the next matching call, because this one did not count.</summary>
     public void WaitForNext() => _left = 1;

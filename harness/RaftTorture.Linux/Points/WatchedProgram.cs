@@ -1,5 +1,3 @@
-using System.ComponentModel;
-using System.Diagnostics;
 using System.Runtime.InteropServices;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Programs;
@@ -50,11 +48,12 @@ internal sealed record ProbePoints : KernelRequest<EmptyReply>
         if (WatchedProgram.WhyMissing is { } why)
             throw new KernelException(why);
         var place = Directory.CreateTempSubdirectory("raft-torture-probe-").FullName;
-        await using var watches = new PointWatches();
+        using var watches = new PointWatches();
         try
         {
             var strike = watches.Arm(new ArmPoint([place], new PointFault(PointFaultKind.Eio, new SystemCallPoint(SystemCallKind.Create, "/new")), []));
-            using var program = Start(WatchedProgram.Command(["mkdir", $"{place}/new"], watchesWrites: false));
+            var command = WatchedProgram.Command(["mkdir", $"{place}/new"], watchesWrites: false);
+            using var program = KernelPrograms.Start(ExternalProgram.StartInfo(command));
             await watches.AttachAsync(new WatchPoints(program.Id, place, []), cancellation);
             var reached = await watches.AwaitAsync(strike, ProbeTimeout, cancellation);
             await program.WaitForExitAsync(cancellation);
@@ -63,18 +62,6 @@ internal sealed record ProbePoints : KernelRequest<EmptyReply>
         finally
         {
             Directory.Delete(place, recursive: true);
-        }
-    }
-
-    private static Process Start(string[] command)
-    {
-        try
-        {
-            return Process.Start(new ProcessStartInfo(command[0], command.Skip(1)) { RedirectStandardError = true })!;
-        }
-        catch (Win32Exception refused)
-        {
-            throw new KernelException($"the launcher of watched programs cannot be run: {refused.Message}", refused);
         }
     }
 }

@@ -3,9 +3,9 @@ using RaftTorture.Linux.Cleanup;
 namespace RaftTorture.Linux.Ports;
 
 /// <summary>Identifies the network of a machine. Two machines with equal replies share a network namespace of one kernel.</summary>
-internal sealed record WhichNetwork : KernelRequest<NetworkIdentity>
+internal sealed record WhichNetwork : KernelQuery<NetworkIdentity>
 {
-    protected override Task<NetworkIdentity> PerformAsync(KernelServices services, CancellationToken cancellation) => Task.FromResult(NetworkIdentity.Own());
+    protected override NetworkIdentity Answer(KernelServices services) => NetworkIdentity.Own();
 }
 
 /// <param name="Boot">The kernel's boot id; empty where there is none.</param>

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using RaftTorture.Linux.Disks;
 
 namespace RaftTorture.Linux.Processes;
 
@@ -16,12 +17,5 @@ internal static class CpuClock
         GetTime((~pid << 3) | SchedulerClock, out var time) == 0 ? (time.Seconds * 1e3) + (time.Nanoseconds / 1e6) : null;
 
     [DllImport("libc", EntryPoint = "clock_gettime")]
-    private static extern int GetTime(int clock, out TimeSpec time);
-
-    [StructLayout(LayoutKind.Sequential)]
-    private struct TimeSpec
-    {
-        public nint Seconds;
-        public nint Nanoseconds;
-    }
+    private static extern int GetTime(int clock, out SystemCalls.TimeSpec time);
 }

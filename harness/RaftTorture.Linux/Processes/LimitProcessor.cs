@@ -18,7 +18,7 @@ internal sealed record RemoveProcessorLimit(int Pid) : KernelCommand
 }
 
 /// <summary>The processes with a CPU limit in force. Disposal removes the limits.</summary>
-internal sealed class DutyCycles : IAsyncDisposable
+internal sealed class DutyCycles : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<int, DutyCycle> _cycles = [];
@@ -45,15 +45,13 @@ internal sealed class DutyCycles : IAsyncDisposable
         }
     }
 
-    public ValueTask DisposeAsync()
+    public void Dispose()
     {
         lock (_gate)
         {
             foreach (var pid in _cycles.Keys.ToArray())
                 Stop(pid);
         }
-
-        return ValueTask.CompletedTask;
     }
 }
 

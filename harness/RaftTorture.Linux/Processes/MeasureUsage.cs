@@ -10,7 +10,7 @@ namespace RaftTorture.Linux.Processes;
 /// The largest value among the process and its descendants counts. The process itself may be only a script, and a sum would count twice the
 /// pages that a forked child shares.
 /// </remarks>
-internal sealed record MeasureUsage(int Pid, string DataPath) : KernelRequest<Usage>
+internal sealed record MeasureUsage(int Pid, string DataPath) : KernelQuery<Usage>
 {
     private static readonly EnumerationOptions AllFiles =
         new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
@@ -20,7 +20,7 @@ internal sealed record MeasureUsage(int Pid, string DataPath) : KernelRequest<Us
     /// </summary>
     public bool IsTracer { get; init; }
 
-    protected override Task<Usage> PerformAsync(KernelServices services, CancellationToken cancellation) => Task.FromResult(Measure());
+    protected override Usage Answer(KernelServices services) => Measure();
 
     public Usage Measure()
     {

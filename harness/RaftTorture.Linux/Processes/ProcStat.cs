@@ -25,17 +25,12 @@ internal sealed record ProcStat(char State, int Parent, string StartTicks, doubl
 
     private static ProcStat? ReadFrom(string path)
     {
-        try
-        {
-            var line = File.ReadAllText(path);
-            // The name is in parentheses and may contain any character. The fields after the last parenthesis are regular.
-            var fields = line[(line.LastIndexOf(')') + 2)..].Split(' ');
-            var ticks = fields[(14 - 3)..(18 - 3)].Sum(field => long.Parse(field, CultureInfo.InvariantCulture));
-            return new ProcStat(fields[0][0], int.Parse(fields[1], CultureInfo.InvariantCulture), fields[StartField], ticks / 100.0);
-        }
-        catch (IOException)
-        {
+        if (KernelFiles.ReadText(path) is not { Length: > 0 } line)
             return null;
-        }
+
+        // The name is in parentheses and may contain any character. The fields after the last parenthesis are regular.
+        var fields = line[(line.LastIndexOf(')') + 2)..].Split(' ');
+        var ticks = fields[(14 - 3)..(18 - 3)].Sum(field => long.Parse(field, CultureInfo.InvariantCulture));
+        return new ProcStat(fields[0][0], int.Parse(fields[1], CultureInfo.InvariantCulture), fields[StartField], ticks / 100.0);
     }
 }

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using RaftTorture.Running;
 
 namespace RaftTorture.Linux.Processes;
 
@@ -16,12 +17,8 @@ internal sealed record ProcessIdentity(int Pid, string Started)
     /// Whether the process dies within a second. If so, a failure to access it is not an error: a dying process loses its memory and its
     /// root directory before it counts as dead.
     /// </summary>
-    public async Task<bool> DiesSoonAsync()
-    {
-        for (var start = Stopwatch.GetTimestamp(); IsAlive && Stopwatch.GetElapsedTime(start) < TimeSpan.FromSeconds(1);)
-            await Task.Delay(1);
-        return !IsAlive;
-    }
+    public Task<bool> DiesSoonAsync() =>
+        Waits.UntilAsync(() => !IsAlive, TimeSpan.FromSeconds(1), TimeSpan.FromMilliseconds(1), CancellationToken.None);
 
     /// <summary>
     /// Removes the diagnostic sockets and pipes that a killed .NET program leaves in the temporary directory. Their names contain the id

@@ -3,9 +3,9 @@ using RaftTorture.Linux.Cleanup;
 
 namespace RaftTorture.Linux.Processes;
 
-internal sealed record LookAtProcess(int Pid) : KernelRequest<ProcessReading>
+internal sealed record LookAtProcess(int Pid) : KernelQuery<ProcessReading>
 {
-    protected override Task<ProcessReading> PerformAsync(KernelServices services, CancellationToken cancellation) => Task.FromResult(ProcessReading.Of(Pid));
+    protected override ProcessReading Answer(KernelServices services) => ProcessReading.Of(Pid);
 }
 
 /// <summary>The state of a process at one moment.</summary>

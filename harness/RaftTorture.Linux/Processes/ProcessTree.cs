@@ -62,20 +62,19 @@ internal static class ProcessTree
 
 /// <summary>Finds the server among a process and its descendants, by a port on which it listens.</summary>
 /// <returns>Its id, or the id in the request if no process listens.</returns>
-internal sealed record FindServer(int Pid, int Port) : KernelRequest<int>
+internal sealed record FindServer(int Pid, int Port) : KernelQuery<int>
 {
-    protected override Task<int> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override int Answer(KernelServices services)
     {
         var server = ProcessTree.FindListener(Pid, Port) ?? Pid;
         if (server != Pid)
             services.Get<RegisteredProcesses>().Register(server);
-        return Task.FromResult(server);
+        return server;
     }
 }
 
 /// <inheritdoc cref="ProcessTree.WaitsForInput"/>
-internal sealed record LookAtInput(int Pid) : KernelRequest<bool>
+internal sealed record LookAtInput(int Pid) : KernelQuery<bool>
 {
-    protected override Task<bool> PerformAsync(KernelServices services, CancellationToken cancellation) =>
-        Task.FromResult(OperatingSystem.IsLinux() && ProcessTree.WaitsForInput(Pid));
+    protected override bool Answer(KernelServices services) => OperatingSystem.IsLinux() && ProcessTree.WaitsForInput(Pid);
 }

@@ -6,11 +6,11 @@ namespace RaftTorture.Linux.Processes;
 
 /// <summary>Identifies the program that a process runs, by its loaded files.</summary>
 /// <param name="DataDirectory">As the process sees it. The files in it are not part of the program.</param>
-internal sealed record ReadProgram(int Pid, string DataDirectory) : KernelRequest<RunningProgram>
+internal sealed record ReadProgram(int Pid, string DataDirectory) : KernelQuery<RunningProgram>
 {
     protected override string FileFailure => $"the program of process {Pid} cannot be read";
 
-    protected override Task<RunningProgram> PerformAsync(KernelServices services, CancellationToken cancellation)
+    protected override RunningProgram Answer(KernelServices services)
     {
         // The process may have the root directory of a container.
         var root = $"/proc/{Pid}/root";
@@ -19,7 +19,7 @@ internal sealed record ReadProgram(int Pid, string DataDirectory) : KernelReques
         var assembly = CommandLine().FirstOrDefault(word => word.EndsWith(".dll", StringComparison.OrdinalIgnoreCase))
             ?? (File.Exists($"{root}{executable}.dll") ? $"{executable}.dll" : null);
         var program = assembly is null ? Executable(executable) : Assembly(root, Absolute(assembly));
-        return Task.FromResult(program with { Launch = HashLaunch(root) });
+        return program with { Launch = HashLaunch(root) };
     }
 
     private string[] CommandLine() => File.ReadAllText($"/proc/{Pid}/cmdline").Split('\0', StringSplitOptions.RemoveEmptyEntries);

@@ -13,7 +13,7 @@ internal sealed record RegisterProcessIdentity(int Pid) : KernelCommand
     protected override void Perform(KernelServices services) => services.Get<RegisteredProcesses>().Register(Pid);
 }
 
-internal sealed class RegisteredProcesses : IAsyncDisposable
+internal sealed class RegisteredProcesses
 {
     private readonly ConcurrentDictionary<int, ProcessIdentity?> _registered = [];
 
@@ -27,6 +27,4 @@ internal sealed class RegisteredProcesses : IAsyncDisposable
 
     /// <exception cref="KernelException">The registered process is gone.</exception>
     public int Demand(int pid) => IsStillThere(pid) ? pid : throw new KernelException($"process {pid} is gone");
-
-    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 }

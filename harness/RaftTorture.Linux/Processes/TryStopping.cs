@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Reflection;
 using RaftTorture.Linux.Cleanup;
@@ -9,7 +8,7 @@ namespace RaftTorture.Linux.Processes;
 /// <summary>Tests on a throwaway process whether stopping a process works and is visible.</summary>
 internal sealed record TryStopping : KernelRequest<Ability>
 {
-    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(1), PollInterval = TimeSpan.FromMilliseconds(1);
 
     protected override async Task<Ability> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
@@ -17,14 +16,9 @@ internal sealed record TryStopping : KernelRequest<Ability>
             return Ability.Missing("it needs Linux's /proc", "run on Linux, or use --world docker");
         await using var trial = new TrialProcess();
         Signal.Stop.SendTo(trial.Id);
-        for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < StopTimeout;)
-        {
-            if (ProcessReading.Of(trial.Id) is { IsStopped: true })
-                return new Ability(true, "SIGSTOP and SIGCONT, ten times a second");
-            await Task.Delay(1, cancellation);
-        }
-
-        return Ability.Missing("a process did not appear as stopped after SIGSTOP", "mount /proc without hidepid");
+        return await Waits.UntilAsync(() => ProcessReading.Of(trial.Id).IsStopped is true, StopTimeout, PollInterval, cancellation)
+            ? new Ability(true, "SIGSTOP and SIGCONT, ten times a second")
+            : Ability.Missing("a process did not appear as stopped after SIGSTOP", "mount /proc without hidepid");
     }
 }
 

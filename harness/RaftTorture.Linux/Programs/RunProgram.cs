@@ -40,6 +40,19 @@ internal static class KernelPrograms
         return start;
     }
 
+    /// <exception cref="KernelException">The program cannot be run.</exception>
+    public static Process Start(ProcessStartInfo start)
+    {
+        try
+        {
+            return Process.Start(start)!;
+        }
+        catch (Win32Exception refused)
+        {
+            throw new KernelException($"{Path.GetFileName(start.FileName)} cannot be run: {refused.Message}", refused);
+        }
+    }
+
     /// <summary>Runs a program that must exit with 0.</summary>
     /// <returns>Its standard output.</returns>
     /// <exception cref="KernelException">The program is missing, or exited with another code. The message contains its error output.</exception>

@@ -1,18 +1,11 @@
 using RaftTorture.Linux.Cleanup;
+using RaftTorture.Linux.Processes;
 
 namespace RaftTorture.Linux.Sysctls;
 
+/// <summary>Reads a setting of the kernel; empty if it has no such setting.</summary>
 /// <param name="Name">Such as <c>net.ipv4.tcp_retries2</c>.</param>
-internal sealed record ReadSysctl(string Name) : KernelRequest<SysctlValue>
+internal sealed record ReadSysctl(string Name) : KernelQuery<string>
 {
-    protected override string FileFailure => $"{Name} cannot be read";
-
-    protected override Task<SysctlValue> PerformAsync(KernelServices services, CancellationToken cancellation)
-    {
-        var path = $"/proc/sys/{Name.Replace('.', '/')}";
-        return Task.FromResult(new SysctlValue(File.Exists(path) ? File.ReadAllText(path).Trim() : null));
-    }
+    protected override string Answer(KernelServices services) => KernelFiles.ReadText($"/proc/sys/{Name.Replace('.', '/')}").Trim();
 }
-
-/// <param name="Text">Null if the kernel has no such setting.</param>
-internal sealed record SysctlValue(string? Text);

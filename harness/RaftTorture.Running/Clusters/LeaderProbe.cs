@@ -144,8 +144,7 @@ internal sealed class LeaderProbe : IAsyncDisposable
         public async Task<(bool IsInTime, string? Server)> AskAsync(Operation operation, CancellationToken cancellationToken)
         {
             // A client program starts again after a timeout.
-            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            deadline.CancelAfter(Timeout + (2 * _startTime));
+            using var deadline = cancellationToken.WithTimeout(Timeout + (2 * _startTime));
             try
             {
                 var completion = await client.InvokeAsync(operation, deadline.Token);

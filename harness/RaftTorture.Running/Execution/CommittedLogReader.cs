@@ -16,8 +16,7 @@ internal static class CommittedLogReader
     /// <returns>The last answers, with the error of each node that failed; empty if the system reports no logs, or after an interrupt.</returns>
     public static async Task<IReadOnlyList<CommittedLog>> ReadAsync(ICluster cluster, CancellationToken interrupt)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
-        limit.CancelAfter(TimeLimit);
+        using var limit = interrupt.WithTimeout(TimeLimit);
         var logs = await ReadOnceAsync(cluster, interrupt);
         while (!limit.IsCancellationRequested && CommittedLog.WhyUnsettled(logs) is not null)
         {

@@ -27,7 +27,8 @@ internal sealed class HistorySoFar(Plan plan, ICluster cluster, Workload workloa
     {
         var checkLimit = TimeSpan.FromSeconds(plan.CheckSeconds);
         var passes = !allowsStaleReads ? [0] : StaleReadPromise.Passes(
-            node, (long)(plan.LivenessSeconds * 1e9), () => recorder.Snapshot(), history => Check(history, checkLimit), recorder.Record);
+            node, (long)(plan.LivenessSeconds * 1e9), () => recorder.Snapshot(), history => Check(history, checkLimit),
+            e => recorder.Record(e));
         foreach (var waitNs in passes)
         {
             if (waitNs > 0)

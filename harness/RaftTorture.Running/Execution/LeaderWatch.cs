@@ -123,23 +123,23 @@ internal sealed class LeaderWatch(ICluster cluster, RunJournal journal, RunClock
         _isLeaderless = leader is null || leader.Term < _last?.Term;
         if (leader is null || leader.Term < _last?.Term || (leader.Node == _last?.Node && leader.Term == _last.Term))
             return;
-        _last = new LeaderSeen(clock.NowNs, leader.Node, leader.Term);
-        _observations = _observations with { Elections = _observations.Elections + 1, Election = new ElectionObserved(_last.Node, _last.Term, _last.TimeNs) };
-        journal.Leads(_last);
+        Elected(new LeaderSeen(clock.NowNs, leader.Node, leader.Term));
     }
 
     /// <summary>Updates the guessed leader. It records no claim of leadership, because no node has made one.</summary>
     private void UpdateInferred(string? leader)
     {
         if (leader is not null && (leader != _last?.Node || _isLeaderless))
-        {
-            _last = new LeaderSeen(clock.NowNs, leader, Term: 0) { IsInferred = true };
-            var election = new ElectionObserved(leader, _last.Term, _last.TimeNs);
-            _observations = _observations with { Elections = _observations.Elections + 1, Election = election };
-            journal.Leads(_last);
-        }
-
+            Elected(new LeaderSeen(clock.NowNs, leader, Term: 0) { IsInferred = true });
         (_primaries, _isLeaderless) = (leader is null ? [] : [leader], leader is null);
+    }
+
+    private void Elected(LeaderSeen leader)
+    {
+        _last = leader;
+        var election = new ElectionObserved(leader.Node, leader.Term, leader.TimeNs);
+        _observations = _observations with { Elections = _observations.Elections + 1, Election = election };
+        journal.Leads(leader);
     }
 
     private void UpdateObservations(IReadOnlyList<NodeStatus> nodes, long nowNs)

@@ -147,7 +147,7 @@ internal sealed class Nemesis(
         if (fault.Heal is not null)
             _inForce = _inForce.Add(fault);
         stopped.Applying(fault);
-        var started = recorder.Record(eventPosition => HistoryEventFactory.Fault(eventPosition, fault, fault.Description));
+        var started = recorder.Record(HistoryEventFactory.Fault(fault, fault.Description));
         var attempt = new Attempt(fault, faultCause, started.TimeNs, TryApplyAsync(fault));
         if (StartsNodes(fault) && await Task.WhenAny(attempt.Effect, Task.Delay(StartWait)) != attempt.Effect)
             _starting.Add(attempt);
@@ -185,7 +185,7 @@ internal sealed class Nemesis(
             _failedTwice.Add(fault);
         if (fault.IsHeal && !(IsGivenUp(fault) && effect is { Confirmed: false, ExitsAtStart.IsEmpty: true }))
             _exitsAtStart[fault] = effect.ExitsAtStart;
-        var ended = recorder.Record(eventPosition => HistoryEventFactory.Fault(eventPosition, fault, evidence, effect.Confirmed ? null : "unconfirmed"));
+        var ended = recorder.Record(HistoryEventFactory.Fault(fault, evidence, effect.Confirmed ? null : "unconfirmed"));
         var receipt = effect.ToReceipt(fault, startNs, ended.TimeNs) with
         {
             Evidence = evidence,

@@ -3,7 +3,6 @@ using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Running.Clusters;
-using RaftTorture.Running.Files;
 using RaftTorture.Running.Recording;
 using RaftTorture.Scenarios.Faults.Triggers;
 using RaftTorture.Scenarios.Generators;
@@ -69,7 +68,7 @@ internal sealed class NodeWatch
         var samples = await Task.Run(() => _cluster.SampleResourcesAsync(_journal.Clock.NowNs, stop), stop).WaitAsync(stop);
         if (_checks is not null && ResourcesVerdict.Check(_checks.Bounds, [], samples) is { Validity: Validity.Invalid } exceeded)
             _finding ??= exceeded;
-        return _journal.Directory.TryAppendResources(samples);
+        return _journal.Directory.TryAppend(_journal.Directory.Resources, samples);
     }
 
     private void Logged(string node, string line)

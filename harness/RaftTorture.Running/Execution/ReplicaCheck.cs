@@ -254,8 +254,7 @@ internal sealed class ReplicaCheck(
 
     private async Task<Value?> ReadAsync(IClient client, string key, CancellationToken interrupt)
     {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
-        deadline.CancelAfter(limit);
+        using var deadline = interrupt.WithTimeout(limit);
         try
         {
             return (await client.InvokeAsync(workload.Read(key), deadline.Token).WaitAsync(deadline.Token) as Completion.Ok)?.Value;

@@ -10,44 +10,24 @@ namespace RaftTorture.Running.Execution;
 /// One client slot: it performs one operation at a time and records it. After an operation with an unknown outcome it continues as a new process with
 /// a new client, because the old operation may still take effect (Jepsen's rule).
 /// </summary>
-internal sealed class Worker : IAsyncDisposable
+/// <param name="number">From 0 to the plan's concurrency - 1. Also selects the home node.</param>
+/// <param name="invoked">Called before an operation is sent.</param>
+internal sealed class Worker(
+    int number, Plan plan, ICluster cluster, ClientRouter router, HistoryRecorder recorder, RunClock clock, Action<HistoryEvent> invoked)
+    : IAsyncDisposable
 {
-    private readonly ICluster _cluster;
-    private readonly HistoryRecorder _recorder;
-    private readonly ClientRouter _router;
-    private readonly RunClock _clock;
-    private readonly int _concurrency;
-    private readonly TimeSpan _timeout;
-    private readonly string _home;
-    private readonly Action<HistoryEvent> _invoked;
+    private readonly string _home = NodeOf(number, cluster);
 
     /// <summary>The clients of the process, by node. The client of the home node is always open.</summary>
-    private readonly Dictionary<string, IClient> _clients = [];
+    private readonly Dictionary<string, IClient> _clients =
+        new() { [NodeOf(number, cluster)] = cluster.OpenClient(new ProcessId(number), NodeOf(number, cluster)) };
     private CancellationTokenSource _deadline = new();
-    private ProcessId _process;
+    private ProcessId _process = new(number);
 
     /// <summary>The node of the last successful operation, whose client may hold a message or a lock.</summary>
-    private string _servedBy;
+    private string _servedBy = NodeOf(number, cluster);
     private bool _wasRefused;
     private int _addressChanges;
-
-    /// <param name="number">From 0 to the plan's concurrency - 1. Also selects the home node.</param>
-    /// <param name="invoked">Called before an operation is sent.</param>
-    public Worker(
-        int number, Plan plan, ICluster cluster, ClientRouter router,
-            HistoryRecorder recorder, RunClock clock, Action<HistoryEvent> invoked)
-    {
-        _invoked = invoked;
-        _cluster = cluster;
-        _router = router;
-        _recorder = recorder;
-        _clock = clock;
-        _concurrency = plan.Concurrency;
-        _timeout = TimeSpan.FromMilliseconds(plan.OperationTimeoutMs);
-        _servedBy = _home = NodeOf(number, cluster);
-        _process = new ProcessId(number);
-        ClientOf(_home);
-    }
 
     /// <summary>How long its client needs to start; zero unless the client is a separate program.</summary>
     public TimeSpan StartTime { get; private set; }
@@ -66,9 +46,9 @@ internal sealed class Worker : IAsyncDisposable
     /// <returns>Its invocation, its completion, and its outcome.</returns>
     public async Task<CompletedOperation> PerformAsync(Operation operation)
     {
-        if (_addressChanges != _cluster.AddressChanges)
+        if (_addressChanges != cluster.AddressChanges)
         {
-            _addressChanges = _cluster.AddressChanges;
+            _addressChanges = cluster.AddressChanges;
             await CloseClientsAsync(other => _clients[other] is IClientProgram);
         }
 
@@ -76,14 +56,12 @@ internal sealed class Worker : IAsyncDisposable
         var client = ClientOf(node);
         if (client is IClientProgram program)
             await program.RestartAsync(StartTime);
-        var process = _process;
-        var invocation = _recorder.Record(eventPosition => HistoryEventFactory.Invocation(eventPosition, process, node, operation));
-        _invoked(invocation);
-        _router.Sending(node, invocation.TimeNs);
+        var invocation = recorder.Record(HistoryEventFactory.Invocation(_process, node, operation));
+        invoked(invocation);
+        router.Sending(node, invocation.TimeNs);
         var completion = await InvokeAsync(client, operation);
         var answeredBy = completion is Completion.Unknown ? null : client.AnsweredBy;
-        var completed = _recorder.Record(
-            eventPosition => HistoryEventFactory.Completed(eventPosition, invocation with { Node = answeredBy ?? node }, completion));
+        var completed = recorder.Record(completion.EventOf(invocation with { Node = answeredBy ?? node }));
         var result = new CompletedOperation(invocation, completed, completion, answeredBy)
         {
             Home = _home,
@@ -91,7 +69,7 @@ internal sealed class Worker : IAsyncDisposable
             IsWrite = operation.IsWrite,
             IsTimedOut = completion is not Completion.Ok && _deadline.IsCancellationRequested,
         };
-        _router.Saw(result);
+        router.Saw(result);
         (_servedBy, _wasRefused) = (completion is Completion.Ok ? node : _servedBy, completion.IsRefusal);
         if (completion is Completion.Unknown)
             await StartNewProcessAsync();
@@ -111,10 +89,10 @@ internal sealed class Worker : IAsyncDisposable
         operation.F == Functions.Acknowledge || (operation.F == Functions.Release && !_wasRefused)
             ? _servedBy
             : operation.StaysHome ? _home
-            : _router.Choose(_home, operation.IsWrite, _clock.NowNs, (long)StartTime.TotalNanoseconds);
+            : router.Choose(_home, operation.IsWrite, clock.NowNs, (long)StartTime.TotalNanoseconds);
 
     private IClient ClientOf(string node) =>
-        _clients.TryGetValue(node, out var client) ? client : _clients[node] = _cluster.OpenClient(_process, node);
+        _clients.TryGetValue(node, out var client) ? client : _clients[node] = cluster.OpenClient(_process, node);
 
     private async Task CloseClientsAsync(Func<string, bool> isUnused)
     {
@@ -151,14 +129,14 @@ internal sealed class Worker : IAsyncDisposable
             _deadline = new CancellationTokenSource();
         }
 
-        _deadline.CancelAfter(_timeout);
+        _deadline.CancelAfter(plan.OperationTimeoutMs);
         return _deadline.Token;
     }
 
     private async Task StartNewProcessAsync()
     {
         await CloseClientsAsync(_ => true);
-        _process = new ProcessId(_process.Number + _concurrency);
+        _process = new ProcessId(_process.Number + plan.Concurrency);
         ClientOf(_home);
     }
 }

@@ -244,24 +244,12 @@ public sealed partial class RunDirectory
     internal void WriteChecks(NodeChecks checks) => File.WriteAllText(Checks, JsonSerializer.Serialize(checks, RunJson.Document));
 
     /// <returns>False if the file cannot be written.</returns>
-    internal bool TryAppendResources(IReadOnlyList<ResourceSample> samples) => samples.Count == 0 || Try(Resources, () =>
+    internal bool TryAppend<T>(string file, IReadOnlyList<T> items) => items.Count == 0 || Try(file, () =>
     {
-        using var file = new JsonLineWriter<ResourceSample>(Resources, FileMode.Append);
-        foreach (var sample in samples)
-            file.Append(sample);
+        using var lines = new JsonLineWriter<T>(file, FileMode.Append);
+        foreach (var item in items)
+            lines.Append(item);
     });
-
-    internal void WriteLogs(IReadOnlyList<CommittedLog> logs)
-    {
-        if (logs.Count == 0)
-            return;
-        Try(CommittedLogs, () =>
-        {
-            using var file = new JsonLineWriter<CommittedLog>(CommittedLogs);
-            foreach (var log in logs)
-                file.Append(log);
-        });
-    }
 
     internal IEnumerable<LockstepMove> ReadMoves() => JsonLines.Read<LockstepMove>(Moves, _ => { });
 

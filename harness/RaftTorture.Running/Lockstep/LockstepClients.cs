@@ -120,8 +120,8 @@ internal sealed class LockstepClients(ICluster cluster, ISteppedWorld world, His
     {
         var (process, unknown) = (new ProcessId(_processes++), new Completion.Unknown("not sent: the key may have expired"));
         var delete =
-            recorder.Record(position => HistoryEventFactory.Invocation(position, process, cluster.Nodes[0], Operation.Delete(key)));
-        recorder.Record(position => HistoryEventFactory.Completed(position, delete, unknown));
+            recorder.Record(HistoryEventFactory.Invocation(process, cluster.Nodes[0], Operation.Delete(key)));
+        recorder.Record(unknown.EventOf(delete));
     }
 
     public void Dispose()
@@ -173,7 +173,7 @@ internal sealed class LockstepClients(ICluster cluster, ISteppedWorld world, His
     private async Task PerformAsync(Request request, ProcessId process, IClient client, CancellationToken abandon)
     {
         var invocation = request.Operation.IsResent ? null
-            : recorder.Record(position => HistoryEventFactory.Invocation(position, process, request.Node, request.Operation));
+            : recorder.Record(HistoryEventFactory.Invocation(process, request.Node, request.Operation));
         Completion completion;
         try
         {
@@ -187,7 +187,7 @@ internal sealed class LockstepClients(ICluster cluster, ISteppedWorld world, His
         if (invocation is not null)
         {
             var answered = invocation with { Node = (completion is Completion.Unknown ? null : client.AnsweredBy) ?? request.Node };
-            journal.Completed(invocation, recorder.Record(position => HistoryEventFactory.Completed(position, answered, completion)));
+            journal.Completed(invocation, recorder.Record(completion.EventOf(answered)));
         }
 
         request.Completion = completion;

@@ -5,9 +5,6 @@ using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Running.Recording;
 
-/// <summary>The position of an event in the history. Indexes increase by one; times never decrease.</summary>
-public readonly record struct EventPosition(long Index, long TimeNs);
-
 /// <summary>Orders the events of all clients, keeps them for the checkers, and writes each to <c>history.jsonl</c> at once.</summary>
 /// <remarks>
 /// An event is serialised under the lock that orders it, but written by a thread of its own. A stall of the file system, on which the nodes may also
@@ -48,28 +45,24 @@ public sealed class HistoryRecorder : IAsyncDisposable
         _writing = Task.Factory.StartNew(WriteAll, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
-    /// <summary>Records one event.</summary>
-    /// <param name="at">Creates the event for its index and time. Runs under the recorder's lock, so it must be quick and pure.</param>
+    /// <summary>Records an event with the next index and the current time, which never decreases.</summary>
     /// <exception cref="UnwrittenHistoryException">
     /// An earlier event could not be written. The run cannot continue, because its history would be incomplete.
     /// </exception>
-    public HistoryEvent Record(Func<EventPosition, HistoryEvent> at)
+    public HistoryEvent Record(HistoryEvent e)
     {
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_isClosed, this);
             if (_failure is not null)
                 throw new UnwrittenHistoryException(_failure);
-            var e = at(new EventPosition(_events.Count, _clock.NowNs));
+            e = e with { Index = _events.Count, TimeNs = _clock.NowNs };
             _events.Add(e);
             Enqueue(e);
             _recorded?.Invoke(e);
             return e;
         }
     }
-
-    /// <summary>Records an event with the next index and the current time.</summary>
-    internal void Record(HistoryEvent e) => Record(position => e with { Index = position.Index, TimeNs = position.TimeNs });
 
     /// <summary>All events so far, in order.</summary>
     public ImmutableArray<HistoryEvent> Snapshot()
@@ -138,13 +131,13 @@ public sealed class HistoryRecorder : IAsyncDisposable
 /// <summary>The history file cannot be written any more, for example because the disk is full. It holds a prefix of the events.</summary>
 public sealed class UnwrittenHistoryException(Exception cause) : IOException($"the history cannot be written: {cause.Message}", cause);
 
-/// <summary>Converts operations and faults to history events.</summary>
+/// <summary>Converts operations and faults to history events, whose index and time the recorder sets.</summary>
 internal static class HistoryEventFactory
 {
-    public static HistoryEvent Invocation(EventPosition eventPosition, ProcessId process, string node, Operation operation) => new()
+    public static HistoryEvent Invocation(ProcessId process, string node, Operation operation) => new()
     {
-        Index = eventPosition.Index,
-        TimeNs = eventPosition.TimeNs,
+        Index = 0,
+        TimeNs = 0,
         Process = process,
         Type = EventType.Invoke,
         F = operation.F,
@@ -153,17 +146,14 @@ internal static class HistoryEventFactory
         Node = node,
     };
 
-    public static HistoryEvent Completed(EventPosition eventPosition, HistoryEvent invocation, Completion completion) =>
-        completion.EventOf(invocation with { Index = eventPosition.Index, TimeNs = eventPosition.TimeNs });
-
     /// <summary>
     /// Creates an event of the nemesis. Both events of a fault have the type info: the first describes the fault, and the second what was
     /// measured.
     /// </summary>
-    public static HistoryEvent Fault(EventPosition eventPosition, Scenarios.Faults.Fault fault, string says, string? error = null) => new()
+    public static HistoryEvent Fault(Scenarios.Faults.Fault fault, string says, string? error = null) => new()
     {
-        Index = eventPosition.Index,
-        TimeNs = eventPosition.TimeNs,
+        Index = 0,
+        TimeNs = 0,
         Process = ProcessId.Nemesis,
         Type = EventType.Info,
         F = fault.F,

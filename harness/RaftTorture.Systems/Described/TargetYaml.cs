@@ -30,7 +30,7 @@ internal static class TargetYaml
     /// <summary>The fields that may have the value <c>client</c>.</summary>
     private static readonly string[] ClientFields = ["leader", "clock", "digest", "local-read", Functions.Txn, Functions.Delete];
 
-    /// <summary>xfs needs 300 MiB, and formatting a terabyte takes too long for a test.</summary>
+    /// <summary>Formatting a terabyte takes too long for a test.</summary>
     private const int MinDiskSizeMib = 320, MaxDiskSizeMib = 65_536;
 
     private const int MaxLivenessSeconds = 86_400;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using RaftTorture.Linux;
+using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Worlds.Faults.Clocks;
@@ -31,6 +32,18 @@ internal sealed class ClockInjector(
     private readonly ConcurrentDictionary<string, ClockRange> _baselines = [];
     private readonly ClockKeeper _keeper = new(control);
 
+    public static ClockInjector Create(InjectorContext context)
+    {
+        IClockControl control = context.Nodes.Keys.All(node => context.World.FaketimeOf(node) is not null)
+            ? new FaketimeClockControl(context.Kernel, node => context.World.FaketimeOf(node)!)
+            : new VdsoClockControl(context.Kernel);
+        return new ClockInjector(
+            control,
+            context.Nodes.Values,
+            (node, cancellation) => context.System.ReadClockAsync(node.Endpoint, cancellation),
+            (node, cancellation) => context.System.ReadMonotonicAsync(node.Endpoint, cancellation));
+    }
+
     /// <inheritdoc/>
     /// <exception cref="ArgumentException">The fault names an unknown node.</exception>
     public Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation) => fault switch
@@ -42,9 +55,7 @@ internal sealed class ClockInjector(
         _ => throw new UnreachableException($"{fault}"),
     };
 
-    Task IFaultReapplier.LaunchedAsync(IWorldNode node, CancellationToken cancellation) => LaunchedAsync(node, cancellation);
-
-    /// <inheritdoc cref="IFaultReapplier.LaunchedAsync"/>
+    /// <inheritdoc/>
     /// <exception cref="KernelException">The wrong clock cannot be restored.</exception>
     public Task LaunchedAsync(INode node, CancellationToken cancellation) =>
         _inForce.TryGetValue(node.Id, out var wrong) && node.Process is { } process ? _keeper.KeepAsync(node.Id, process, wrong, cancellation) : Task.CompletedTask;
@@ -54,7 +65,7 @@ internal sealed class ClockInjector(
     /// <summary>Combines the results of the nodes. A result of null, when nothing could be observed, neither confirms nor refutes.</summary>
     private async Task<FaultEffect> OnEachAsync(IReadOnlyList<string> ids, Func<INode, Task<(bool? IsSo, string Words)>> apply)
     {
-        var affected = ids.Select(id => _nodes.TryGetValue(id, out var node) ? node : throw new ArgumentException($"the cluster has no node {id}")).ToArray();
+        var affected = _nodes.Named(ids);
         var seen = await Task.WhenAll(affected.Select(apply));
         return new FaultEffect(
             seen.Any(each => each.IsSo is true) && seen.All(each => each.IsSo is not false),
@@ -117,12 +128,11 @@ internal sealed class ClockInjector(
     private static async Task<FaultEffect> OnceServingAsync(
         INodeProcess process, Func<Task<FaultEffect>> check, CancellationToken cancellation)
     {
-        var (wasStarting, watch) = (!process.HasServed, Stopwatch.StartNew());
+        var wasStarting = !process.HasServed;
         var effect = await check();
         if (effect.Confirmed || !wasStarting)
             return effect;
-        while (process is { IsAlive: true, HasServed: false, IsPaused: false } && watch.Elapsed < StartTimeout)
-            await Task.Delay(TimeSpan.FromSeconds(0.1), cancellation);
+        await Waits.UntilAsync(() => !process.IsStarting, StartTimeout, TimeSpan.FromSeconds(0.1), cancellation);
         return process.HasServed ? await check() : effect;
     }
 

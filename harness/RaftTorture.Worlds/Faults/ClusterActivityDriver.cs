@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Points;
@@ -26,13 +27,13 @@ internal sealed class ClusterActivityDriver(InjectorContext context)
 
     private static readonly TimeSpan LaunchTimeout = TimeSpan.FromSeconds(1);
 
-    private readonly HashSet<IWorldNode> _stopped = [];
-    private readonly IInjector _membership = CommonInjectors.Membership(context);
+    private readonly HashSet<INode> _stopped = [];
+    private readonly MembershipInjector _membership = context.Membership;
 
     /// <summary>The node that was removed from the cluster; null once it has been added again.</summary>
-    private IWorldNode? _removed;
+    private INode? _removed;
 
-    private IWorldNode? _survivor;
+    private INode? _survivor;
 
     /// <summary>Starts all nodes for the first time.</summary>
     public Func<Task> StartAsync { get; set; } = () => Task.CompletedTask;
@@ -41,24 +42,19 @@ internal sealed class ClusterActivityDriver(InjectorContext context)
     /// Waits until the starting nodes have processes into which a fault can be injected. The wait is short, because a node may be launched
     /// much later if nodes start in order.
     /// </summary>
-    public static async Task AwaitLaunchAsync(IWorldNode[] nodes, CancellationToken cancellation)
-    {
-        for (var start = Stopwatch.GetTimestamp();
-            nodes.Any(node => node.Process is null) && Stopwatch.GetElapsedTime(start) < LaunchTimeout;)
-            await Task.Delay(1, cancellation);
-    }
+    public static Task AwaitLaunchAsync(INode[] nodes, CancellationToken cancellation) =>
+        Waits.UntilAsync(() => nodes.All(node => node.Process is not null), LaunchTimeout, TimeSpan.FromMilliseconds(1), cancellation);
 
     /// <summary>Kills the node that the activity needs to be down: the leader for an election, or a follower for a restart.</summary>
     /// <returns>The nodes that take part in the activity. Only their system calls count as its points.</returns>
-    public async Task<IWorldNode[]> PrepareAsync(ClusterActivity step, IWorldNode[] nodes, CancellationToken cancellation)
+    public async Task<INode[]> PrepareAsync(ClusterActivity step, INode[] nodes, CancellationToken cancellation)
     {
         if (step is not (ClusterActivity.Election or ClusterActivity.Restart))
             return nodes;
         var leader = await LeaderAsync(cancellation) ?? nodes[0];
         var stopped = step == ClusterActivity.Election ? leader : nodes.FirstOrDefault(node => node != leader) ?? leader;
         _stopped.Add(stopped);
-        if (!await stopped.KillAsync(cancellation))
-            throw new ClusterException($"{stopped.Id} is still running after SIGKILL");
+        await stopped.KillAsync(cancellation);
         await Task.Delay(SettleTime, cancellation);
         return step == ClusterActivity.Restart ? [stopped] : [.. nodes.Where(node => node != stopped)];
     }
@@ -67,7 +63,7 @@ internal sealed class ClusterActivityDriver(InjectorContext context)
     /// Returns the nodes whose fsyncs are to be lost, which are all but the leader. A leader that waits for its own fsync might otherwise
     /// commit and acknowledge nothing. Sparing it is safe, because it is not a majority by itself.
     /// </summary>
-    public async Task<IWorldNode[]> WithoutLeaderAsync(IWorldNode[] nodes, CancellationToken cancellation)
+    public async Task<INode[]> WithoutLeaderAsync(INode[] nodes, CancellationToken cancellation)
     {
         _survivor = nodes.Length > 1 ? await LeaderAsync(cancellation) : null;
         return [.. nodes.Where(node => node != _survivor)];
@@ -77,7 +73,7 @@ internal sealed class ClusterActivityDriver(InjectorContext context)
     /// Returns the leader that was spared, once. It may hold entries that the others lost, so it must restart only after they have elected
     /// a leader. Otherwise they could recover those entries from it.
     /// </summary>
-    public IWorldNode? TakeSurvivor()
+    public INode? TakeSurvivor()
     {
         var survivor = _survivor;
         _survivor = null;
@@ -87,7 +83,7 @@ internal sealed class ClusterActivityDriver(InjectorContext context)
     /// <summary>Performs the activity. Returns when it is complete, or when the nodes that take part cannot complete it.</summary>
     /// <param name="nodes">The nodes that take part.</param>
     /// <param name="struck">Cancelled when an injected fault has interrupted the activity.</param>
-    public Task<FaultEffect> CauseAsync(ClusterActivity step, IWorldNode[] nodes, CancellationToken struck) => step switch
+    public Task<FaultEffect> CauseAsync(ClusterActivity step, INode[] nodes, CancellationToken struck) => step switch
     {
         ClusterActivity.Load => ServeAsync(struck),
         ClusterActivity.Start => StartAllAsync(),
@@ -101,10 +97,11 @@ internal sealed class ClusterActivityDriver(InjectorContext context)
     /// <summary>
     /// Returns the nodes to start after a fault: those that it may have hit, and those that were killed for the activity.
     /// </summary>
-    public IWorldNode[] TakeStopped(IEnumerable<IWorldNode> hit)
+    public INode[] TakeStopped(IEnumerable<INode> hit)
     {
         // A node that was permanently removed and has exited can only rejoin as a new member.
-        IWorldNode[] stopped = [.. hit.Union(_stopped).Where(node => node != _removed || !context.IsRemovalForGood || node.Process is { IsAlive: true })];
+        var isGone = context.Members.IsRemovalForGood && _removed?.Process is not { IsAlive: true };
+        INode[] stopped = [.. hit.Union(_stopped).Where(node => node != _removed || !isGone)];
         _stopped.Clear();
         return stopped;
     }
@@ -145,25 +142,26 @@ internal sealed class ClusterActivityDriver(InjectorContext context)
         return new FaultEffect(!context.System.TellsStatus, "no node reports that it is the leader");
     }
 
-    private async Task<FaultEffect> RestartAsync(IWorldNode node, CancellationToken struck)
+    private async Task<FaultEffect> RestartAsync(INode node, CancellationToken struck)
     {
         var took = await context.Starter.StartAsync(node, StartHow.Again, struck);
         return new FaultEffect(true, $"{node.Id} was ready after {took.TotalMilliseconds:0} ms");
     }
 
-    private async Task<FaultEffect> ChangeMembersAsync(IWorldNode[] nodes, CancellationToken struck)
+    private async Task<FaultEffect> ChangeMembersAsync(INode[] nodes, CancellationToken struck)
     {
         if (!Takes(FaultKind.Membership))
             return new FaultEffect(false, $"{context.System.Name} does not support membership changes");
         _removed = nodes[^1];
-        var removed = await _membership.ApplyAsync(context.IsRemovalForGood ? new Fault.Replace(_removed.Id) : new Fault.Shrink(_removed.Id), struck);
+        Fault removal = context.Members.IsRemovalForGood ? new Fault.Replace(_removed.Id) : new Fault.Shrink(_removed.Id);
+        var removed = await _membership.ApplyAsync(removal, struck);
         await Task.Delay(LoadTime, struck); // The others keep committing, so that the removed node falls behind.
         return await RestoreMembersAsync(struck) is { } added ? CombinedFaultEffect.Join(removed, added) : removed;
     }
 
     private bool Takes(FaultKind kind) => context.System is IOperatedSystem { HasOperator: true } operated && operated.Takes(kind);
 
-    private async Task<IWorldNode?> LeaderAsync(CancellationToken cancellation)
+    private async Task<INode?> LeaderAsync(CancellationToken cancellation)
     {
         if (!context.System.TellsStatus)
             return null;

@@ -16,11 +16,10 @@ internal static class CombinedFaultEffect
     }
 
     /// <summary>
-    /// Applies a fault to all nodes concurrently. Confirmed if it was confirmed for each. The evidence is in the order of the nodes, and the duration is that
-    /// of the slowest.
+    /// Applies a fault to all nodes concurrently. Confirmed if it was confirmed for each. The evidence is in the order of the nodes, and
+    /// the duration is that of the slowest.
     /// </summary>
-    public static async Task<FaultEffect> OfAllAsync<TNode>(IEnumerable<TNode> nodes, Func<TNode, Task<FaultEffect>> apply)
-        where TNode : INode
+    public static async Task<FaultEffect> OfAllAsync(IEnumerable<INode> nodes, Func<INode, Task<FaultEffect>> apply)
     {
         var effects = await Task.WhenAll(nodes.Select(apply));
         return Join(effects) with

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Disks;
+using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios;
@@ -15,7 +16,8 @@ namespace RaftTorture.Worlds.Faults;
 /// <summary>Damages the data of stopped nodes and restarts them. The fault is confirmed by the file's hash before and after.</summary>
 /// <remarks>Never affects a majority at the same time, because Raft guarantees nothing then.</remarks>
 internal sealed class CorruptionInjector(
-    IKernel kernel, IReadOnlyDictionary<string, IWorldNode> nodes, Func<NodeEndpoint, INodeDisk> diskOf, IStarter starter, Replacement replacement) : IInjector
+    IKernel kernel, IReadOnlyDictionary<string, INode> nodes, Func<NodeEndpoint, INodeDisk> diskOf, IStarter starter,
+    MembershipInjector membership) : IInjector
 {
     /// <summary>How long to wait for a damaged node to start. It is short, because a node that rejects its data exits at once.</summary>
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(5);
@@ -44,20 +46,19 @@ internal sealed class CorruptionInjector(
             return new FaultEffect(false, $"{all.Length} of {nodes.Count} nodes would have damaged data, which no Raft cluster can survive: nothing was done");
         _damaged.UnionWith(corrupt.Nodes);
         var random = new SeededRandom(corrupt.Seed);
-        return await CombinedFaultEffect.OfAllAsync(corrupt.Nodes.Select(id => nodes[id]), node =>
+        return await CombinedFaultEffect.OfAllAsync(nodes.Named(corrupt.Nodes), node =>
             CombinedFaultEffect.TryAsync(
                 node, () => CorruptNodeAsync(node, corrupt.Damage, (long)(random.Fork(node.Id).Bits() >> 1), cancellation)));
     }
 
-    private async Task<FaultEffect> CorruptNodeAsync(IWorldNode node, DataDamage damage, long seed, CancellationToken cancellation)
+    private async Task<FaultEffect> CorruptNodeAsync(INode node, DataDamage damage, long seed, CancellationToken cancellation)
     {
-        if (!await node.KillAsync(cancellation))
-            return new FaultEffect(false, $"{node.Id} (pid {node.Process?.Pid}) is still running after SIGKILL");
+        await node.KillAsync(cancellation);
         var (isDone, words) = damage == DataDamage.Wipe ? await WipeAsync(node, cancellation) : await DamageAsync(node, damage, seed, cancellation);
         return new FaultEffect(isDone, $"{node.Id}: {words}; {await RestartAsync(node, cancellation)}");
     }
 
-    private async Task<(bool IsDone, string Words)> DamageAsync(IWorldNode node, DataDamage damage, long seed, CancellationToken cancellation)
+    private async Task<(bool IsDone, string Words)> DamageAsync(INode node, DataDamage damage, long seed, CancellationToken cancellation)
     {
         var disk = diskOf(node.Endpoint);
         var wasIntact = _undetected.TryAdd(node.Id, damage);
@@ -83,7 +84,7 @@ internal sealed class CorruptionInjector(
         }
     }
 
-    private async Task<(bool IsDone, string Words)> WipeAsync(IWorldNode node, CancellationToken cancellation)
+    private async Task<(bool IsDone, string Words)> WipeAsync(INode node, CancellationToken cancellation)
     {
         var disk = diskOf(node.Endpoint);
         var before = await disk.CountFilesAsync(kernel.For(node.Id), cancellation);
@@ -97,10 +98,9 @@ internal sealed class CorruptionInjector(
     /// Restarts the node and describes the outcome. Either outcome is correct: a node with checksums may refuse to start, and one that
     /// starts can recover lost data from the others.
     /// </summary>
-    private async Task<string> RestartAsync(IWorldNode node, CancellationToken cancellation)
+    private async Task<string> RestartAsync(INode node, CancellationToken cancellation)
     {
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        timeout.CancelAfter(StartTimeout);
+        using var timeout = cancellation.WithTimeout(StartTimeout);
         try
         {
             await starter.LaunchAsync(node, new StartHow(IsDamaged: KeepsDamage(node)), cancellation);
@@ -121,23 +121,18 @@ internal sealed class CorruptionInjector(
     private async Task<FaultEffect> MendAsync(IEnumerable<string> names, CancellationToken cancellation)
     {
         var seen = new List<FaultEffect>();
-        foreach (var node in names.Select(name => nodes[name]))
+        foreach (var node in nodes.Named(names))
         {
             var effect = await CombinedFaultEffect.TryAsync(
                 node, () => Files.IsEmpty ? MendAsync(node, cancellation) : LeaveAsync(node, cancellation));
             if (effect.Confirmed)
-                Forget(node);
+                _damaged.Remove(node.Id);
+            if (effect.Confirmed && Files.IsEmpty)
+                _undetected.TryRemove(node.Id, out _);
             seen.Add(effect);
         }
 
         return new FaultEffect(seen.All(effect => effect.Confirmed), string.Join("; ", seen.Select(effect => effect.Evidence)));
-    }
-
-    private void Forget(IWorldNode node)
-    {
-        _damaged.Remove(node.Id);
-        if (Files.IsEmpty)
-            _undetected.TryRemove(node.Id, out _);
     }
 
     private bool KeepsDamage(INode node) => !Files.IsEmpty && _undetected.ContainsKey(node.Id);
@@ -145,7 +140,7 @@ internal sealed class CorruptionInjector(
     /// <summary>
     /// Reports the state of a node without repairing it. A node that had no file to damage is started, and must become ready.
     /// </summary>
-    private async Task<FaultEffect> LeaveAsync(IWorldNode node, CancellationToken cancellation)
+    private async Task<FaultEffect> LeaveAsync(INode node, CancellationToken cancellation)
     {
         if (!KeepsDamage(node))
             return await new KillInjector(starter).StartAsync([node], cancellation);
@@ -156,13 +151,13 @@ internal sealed class CorruptionInjector(
     }
 
     /// <summary>Replaces the node unless it has caught up by itself. If undetected damage may remain, it is replaced even then.</summary>
-    private async Task<FaultEffect> MendAsync(IWorldNode node, CancellationToken cancellation)
+    private async Task<FaultEffect> MendAsync(INode node, CancellationToken cancellation)
     {
-        var itself = await replacement.HasCaughtUpAsync(node, cancellation);
+        var itself = await membership.HasCaughtUpAsync(node, cancellation);
         if (itself.Confirmed && node.Process is { } process)
             process.HasServed = true;
         if (!itself.Confirmed || _undetected.ContainsKey(node.Id))
-            return await replacement.ReplaceAsync(node, cancellation);
+            return await membership.ReplaceAsync(node, cancellation);
         node.Process!.IsEndExpected = false;
         return itself;
     }

@@ -5,6 +5,7 @@ using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Systems;
+using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Faults;
 
@@ -13,7 +14,7 @@ namespace RaftTorture.Worlds.Faults;
 /// The fault is confirmed by the CPU time of the process, by how often it was found stopped, and by longer response times if the node
 /// itself answers the readiness check. A process that never runs is in effect paused, so that does not confirm the fault.
 /// </remarks>
-internal sealed class CpuInjector(IKernel kernel, IReadOnlyDictionary<string, IWorldNode> nodes, ISystem system, IStarter starter) : IInjector, IFaultReapplier
+internal sealed class CpuInjector(IKernel kernel, IReadOnlyDictionary<string, INode> nodes, ISystem system, IStarter starter) : IInjector, IFaultReapplier
 {
     private const int WindowMs = 1_000;
     private const int Samples = 40;
@@ -33,15 +34,14 @@ internal sealed class CpuInjector(IKernel kernel, IReadOnlyDictionary<string, IW
     };
 
     /// <summary>Applies the CPU limit again after a node has restarted.</summary>
-    public async Task LaunchedAsync(IWorldNode node, CancellationToken cancellation)
+    public async Task LaunchedAsync(INode node, CancellationToken cancellation)
     {
         if (_limits.TryGetValue(node.Id, out var percent) && node.Process is { } process)
             await kernel.For(node.Id).AskAsync(new LimitProcessor(process.Pid, percent), cancellation);
     }
 
-    private Task<FaultEffect> ToAll(IEnumerable<string> names, Func<IWorldNode, Task<FaultEffect>> apply) =>
-        CombinedFaultEffect.OfAllAsync(
-            names.Select(name => nodes[name]).ToArray(), node => KillInjector.CatchFailedStartAsync(node, () => apply(node)));
+    private Task<FaultEffect> ToAll(IEnumerable<string> names, Func<INode, Task<FaultEffect>> apply) =>
+        CombinedFaultEffect.OfAllAsync(nodes.Named(names), node => KillInjector.CatchFailedStartAsync(node, () => apply(node)));
 
     /// <summary>Measures all nodes before it limits any of them. Otherwise a node that waits for a limited one would appear slow already.</summary>
     private async Task<FaultEffect> StarveAllAsync(Fault.StarveCpu starve, CancellationToken cancellation)
@@ -52,14 +52,14 @@ internal sealed class CpuInjector(IKernel kernel, IReadOnlyDictionary<string, IW
     }
 
     /// <summary>Measures a slow node for longer, because one brief stall can delay all requests of a short measurement.</summary>
-    private async Task<ResponseTimeProbe> MeasureBaselineAsync(IWorldNode node, CancellationToken cancellation)
+    private async Task<ResponseTimeProbe> MeasureBaselineAsync(INode node, CancellationToken cancellation)
     {
         var brief = await MeasureAsync(node, SamplesBefore, cancellation);
         var isSlow = system.AnswersWhenReady && brief.LowerQuartileMs > SlowBaselineMs;
         return isSlow ? await MeasureAsync(node, Samples, cancellation) : brief;
     }
 
-    private async Task<FaultEffect> StarveAsync(IWorldNode node, int percent, ResponseTimeProbe before, CancellationToken cancellation)
+    private async Task<FaultEffect> StarveAsync(INode node, int percent, ResponseTimeProbe before, CancellationToken cancellation)
     {
         if (node.Process is not { IsAlive: true } process)
             return new FaultEffect(false, $"{node.Id} is down, so its CPU cannot be limited");
@@ -74,7 +74,7 @@ internal sealed class CpuInjector(IKernel kernel, IReadOnlyDictionary<string, IW
         return new FaultEffect(CpuLimitCheck.IsSeen(watch, percent) && isFelt, $"{node.Id} (pid {process.Pid}) {CpuLimitCheck.Words(watch)}; {answers}");
     }
 
-    private async Task<FaultEffect> StartSlowlyAsync(IWorldNode node, int percent, CancellationToken cancellation)
+    private async Task<FaultEffect> StartSlowlyAsync(INode node, int percent, CancellationToken cancellation)
     {
         if (await KillInjector.KillAsync([node], cancellation) is { Confirmed: false } survived)
             return survived;
@@ -92,7 +92,7 @@ internal sealed class CpuInjector(IKernel kernel, IReadOnlyDictionary<string, IW
     /// Waits until the node is ready and describes the outcome. With so little CPU time a node may miss its start timeout, which is an
     /// effect of the fault and not a failure.
     /// </summary>
-    private async Task<string> ReadyAsync(IWorldNode node, CancellationToken cancellation)
+    private async Task<string> ReadyAsync(INode node, CancellationToken cancellation)
     {
         var start = Stopwatch.GetTimestamp();
         try
@@ -106,11 +106,15 @@ internal sealed class CpuInjector(IKernel kernel, IReadOnlyDictionary<string, IW
         }
     }
 
-    private async Task<FaultEffect> ReleaseAsync(IWorldNode node, CancellationToken cancellation)
+    private async Task<FaultEffect> ReleaseAsync(INode node, CancellationToken cancellation)
     {
         _limits.TryRemove(node.Id, out _);
         if (node.Process is not { IsAlive: true } process)
-            return await StartAgainAsync(node, cancellation);
+        {
+            var took = await starter.StartAsync(node, StartHow.Again, cancellation);
+            return new FaultEffect(true, $"{node.Id} was down; started without a CPU limit, ready after {took.TotalMilliseconds:0} ms");
+        }
+
         await kernel.For(node.Id).AskAsync(new RemoveProcessorLimit(process.Pid), cancellation);
         var hadServed = process.HasServed;
         var seen = await RunsFreelyAsync(node, process, cancellation);
@@ -119,13 +123,7 @@ internal sealed class CpuInjector(IKernel kernel, IReadOnlyDictionary<string, IW
         return seen;
     }
 
-    private async Task<FaultEffect> StartAgainAsync(IWorldNode node, CancellationToken cancellation)
-    {
-        var took = await starter.StartAsync(node, StartHow.Again, cancellation);
-        return new FaultEffect(true, $"{node.Id} was down; started without a CPU limit, ready after {took.TotalMilliseconds:0} ms");
-    }
-
-    private async Task<FaultEffect> RunsFreelyAsync(IWorldNode node, IWorldProcess process, CancellationToken cancellation)
+    private async Task<FaultEffect> RunsFreelyAsync(INode node, INodeProcess process, CancellationToken cancellation)
     {
         for (var start = Stopwatch.GetTimestamp(); ;)
         {
@@ -141,7 +139,7 @@ internal sealed class CpuInjector(IKernel kernel, IReadOnlyDictionary<string, IW
     /// <summary>
     /// Measures response times. A node that answers counts as started, however late, so a later exit is not a failed start.
     /// </summary>
-    private async Task<ResponseTimeProbe> MeasureAsync(IWorldNode node, int samples, CancellationToken cancellation)
+    private async Task<ResponseTimeProbe> MeasureAsync(INode node, int samples, CancellationToken cancellation)
     {
         var process = node.Process;
         var responses = await ResponseTimeProbe.TakeAsync(samples, ask => system.IsReadyAsync(node.Endpoint, ask), cancellation);

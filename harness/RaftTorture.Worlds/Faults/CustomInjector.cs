@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Diagnostics;
+using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Systems;
@@ -54,21 +55,21 @@ internal sealed class CustomInjector(ImmutableArray<CustomFault> faults, Func<st
         try
         {
             await (isHeal ? fault.Heal ?? ((_, _) => Task.CompletedTask) : fault.Inject)(node, cancellation);
-            for (var applied = Stopwatch.GetTimestamp(); await fault.Probe(node, cancellation) == isHeal;)
+            var hasChanged = await Waits.UntilAsync(
+                async () => await fault.Probe(node, cancellation) != isHeal, ProbeTimeout, ProbeInterval, cancellation);
+            var sees = (isHeal, hasChanged) switch
             {
-                if (Stopwatch.GetElapsedTime(applied) > ProbeTimeout)
-                    return new FaultEffect(false, $"the probe {(isHeal ? "still sees" : "does not see")} it on {id} after {Elapsed()}");
-                await Task.Delay(ProbeInterval, cancellation);
-            }
-
-            return new FaultEffect(true, $"the probe {(isHeal ? "no longer sees" : "sees")} it on {id} after {Elapsed()}");
+                (false, true) => "sees",
+                (false, false) => "does not see",
+                (true, true) => "no longer sees",
+                (true, false) => "still sees",
+            };
+            return new(hasChanged, $"the probe {sees} it on {id} after {Stopwatch.GetElapsedTime(start).TotalMilliseconds:0} ms");
         }
         catch (Exception thrown) when (!cancellation.IsCancellationRequested) // The functions of a user may throw anything.
         {
             return new FaultEffect(false, $"{id}: {thrown.Message}");
         }
-
-        string Elapsed() => $"{Stopwatch.GetElapsedTime(start).TotalMilliseconds:0} ms";
     }
 
     /// <summary>
@@ -79,13 +80,8 @@ internal sealed class CustomInjector(ImmutableArray<CustomFault> faults, Func<st
     {
         try
         {
-            for (var start = Stopwatch.GetTimestamp(); await fault.Probe(node, cancellation); await Task.Delay(ProbeInterval, cancellation))
-            {
-                if (Stopwatch.GetElapsedTime(start) > ProbeTimeout / 5)
-                    return true;
-            }
-
-            return false;
+            return !await Waits.UntilAsync(
+                async () => !await fault.Probe(node, cancellation), ProbeTimeout / 5, ProbeInterval, cancellation);
         }
         catch (Exception) when (!cancellation.IsCancellationRequested) // A probe may throw if it finds no trace of its fault.
         {

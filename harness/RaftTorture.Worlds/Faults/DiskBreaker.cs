@@ -5,6 +5,7 @@ using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Systems;
+using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Faults;
 
@@ -47,7 +48,7 @@ internal sealed class DiskBreaker(IKernel kernel, Func<NodeEndpoint, INodeDisk> 
     private static readonly TimeSpan ExitTimeout = TimeSpan.FromMilliseconds(300);
 
     /// <exception cref="KernelException">The disk cannot be broken.</exception>
-    public async Task<FaultEffect> BreakAsync(IWorldNode node, IWorldProcess process, Fault.BreakDisk fault, CancellationToken cancellation)
+    public async Task<FaultEffect> BreakAsync(INode node, INodeProcess process, Fault.BreakDisk fault, CancellationToken cancellation)
     {
         var path = await diskOf(node.Endpoint).OpenAsync(cancellation);
         var before = await ProbeBaselineAsync(path, cancellation);
@@ -135,7 +136,7 @@ internal sealed class DiskBreaker(IKernel kernel, Func<NodeEndpoint, INodeDisk> 
         bool WasDelayed(DiskReading reading) => reading.LatencyMs >= delayMs / 2.0 && reading.LatencyMs >= 2 * normalMs;
     }
 
-    private static async Task<string> DescribeNodeAsync(IWorldProcess process, CancellationToken cancellation) =>
+    private static async Task<string> DescribeNodeAsync(INodeProcess process, CancellationToken cancellation) =>
         await process.IsOverWithinAsync(ExitTimeout, cancellation)
             ? $"the node ended with code {await process.Ended}"
             : "the node is still running";

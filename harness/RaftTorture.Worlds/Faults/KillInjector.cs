@@ -1,5 +1,4 @@
-using System.Diagnostics;
-using RaftTorture.Linux.Processes;
+using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Worlds.Nodes;
@@ -18,8 +17,8 @@ internal sealed class KillInjector(
 
     public KillInjector(IStarter starter)
         : this(
-            (node, cancellation) => starter.StartAsync((IWorldNode)node, StartHow.Again, cancellation),
-            (node, cancellation) => starter.BecomeReadyAsync((IWorldNode)node, cancellation))
+            (node, cancellation) => starter.StartAsync(node, StartHow.Again, cancellation),
+            (node, cancellation) => starter.BecomeReadyAsync(node, cancellation))
     {
     }
 
@@ -64,26 +63,16 @@ internal sealed class KillInjector(
     {
         if (node.Process is not { IsAlive: true } process)
             return await CombinedFaultEffect.OfDeadAsync(node, "already down", cancellation);
-        if (!await node.KillAsync(cancellation))
+        if (!await node.TryKillAsync(cancellation))
         {
-            var seconds = NodeTermination.DeathPatience.TotalSeconds;
+            var seconds = NodeExtensions.DeathPatience.TotalSeconds;
             return new FaultEffect(false, $"{node.Id} (pid {process.Pid}) is still running {seconds} s after SIGKILL");
         }
 
-        var answers = await KeepsAnsweringAsync(node, cancellation);
-        return new FaultEffect(!answers, $"{node.Id} (pid {process.Pid}) ended with code {await process.Ended}{(answers ? ", but something still answers at its address" : "")}");
-    }
-
-    /// <summary>A start script can end before the server that was killed with it, whose port accepts connections until then.</summary>
-    private static async Task<bool> KeepsAnsweringAsync(INode node, CancellationToken cancellation)
-    {
-        for (var watch = Stopwatch.StartNew(); await node.IsHealthyAsync(cancellation); await Task.Delay(PollInterval, cancellation))
-        {
-            if (watch.Elapsed > ExitTimeout)
-                return true;
-        }
-
-        return false;
+        // A start script can end before the server that was killed with it, whose port accepts connections until then.
+        var isGone = await Waits.UntilAsync(async () => !await node.IsHealthyAsync(cancellation), ExitTimeout, PollInterval, cancellation);
+        var doubt = isGone ? "" : ", but something still answers at its address";
+        return new FaultEffect(isGone, $"{node.Id} (pid {process.Pid}) ended with code {await process.Ended}{doubt}");
     }
 
     /// <summary>
@@ -101,7 +90,7 @@ internal sealed class KillInjector(
 
     private async Task<FaultEffect> StartAsync(INode node, CancellationToken cancellation)
     {
-        var isStarting = becomeReady is not null && node.Process is { IsAlive: true, HasServed: false, IsPaused: false };
+        var isStarting = becomeReady is not null && node.Process is { IsStarting: true };
         if (!isStarting && node.Process is { IsAlive: true } running && await SeeUpAsync(node, running, cancellation) is { } up)
             return up;
         return await CatchFailedStartAsync(node, async () =>

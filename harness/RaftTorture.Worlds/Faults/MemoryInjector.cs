@@ -1,8 +1,10 @@
 using System.Diagnostics;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Memory;
+using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Faults;
 
@@ -11,7 +13,7 @@ namespace RaftTorture.Worlds.Faults;
 /// The fault is confirmed by the limit that the kernel reports, together with either <see cref="MemoryPressure"/> or an OOM kill. A correct
 /// node may crash because of this fault, so an exit is not a finding until the limit is removed.
 /// </remarks>
-internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDictionary<string, IWorldNode> nodes, IStarter starter) : IInjector
+internal sealed class MemoryInjector(IWorld world, IReadOnlyDictionary<string, INode> nodes, IStarter starter) : IInjector
 {
     private static readonly TimeSpan SqueezeTimeout = TimeSpan.FromSeconds(8);
 
@@ -30,15 +32,14 @@ internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDict
         _ => throw new UnreachableException($"{fault}"),
     };
 
-    private Task<FaultEffect> ToAll(IEnumerable<string> names, Func<IWorldNode, Task<FaultEffect>> apply) =>
-        CombinedFaultEffect.OfAllAsync(
-            names.Select(name => nodes[name]).ToArray(), node => KillInjector.CatchFailedStartAsync(node, () => apply(node)));
+    private Task<FaultEffect> ToAll(IEnumerable<string> names, Func<INode, Task<FaultEffect>> apply) =>
+        CombinedFaultEffect.OfAllAsync(nodes.Named(names), node => KillInjector.CatchFailedStartAsync(node, () => apply(node)));
 
-    private async Task<FaultEffect> SqueezeAsync(IWorldNode node, int percent, CancellationToken cancellation)
+    private async Task<FaultEffect> SqueezeAsync(INode node, int percent, CancellationToken cancellation)
     {
         if (node.Process is not { IsAlive: true } process)
             return new FaultEffect(false, $"{node.Id} is down, so its memory cannot be limited");
-        var first = await kernel.For(node.Id).AskAsync(new LookAtMemory(process.Pid), cancellation);
+        var first = await world.Kernel.For(node.Id).AskAsync(new LookAtMemory(process.Pid), cancellation);
         process.IsEndExpected = true;
         var steps = new MemorySteps();
         for (var start = Stopwatch.GetTimestamp(); ;)
@@ -50,13 +51,13 @@ internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDict
         }
     }
 
-    private async Task<LimitResult> LimitAsync(IWorldNode node, IWorldProcess process, MemoryReading first, int percent, CancellationToken cancellation)
+    private async Task<LimitResult> LimitAsync(INode node, INodeProcess process, MemoryReading first, int percent, CancellationToken cancellation)
     {
         var before = await LookAsync(node, process, first, cancellation);
         var bytes = before.UsedBytes * percent / 100;
         try
         {
-            await world.LimitMemoryAsync(process, bytes, cancellation);
+            await world.LimitMemoryAsync(node.Id, process, bytes, cancellation);
         }
         catch (KernelException refused)
         {
@@ -67,7 +68,7 @@ internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDict
         return await EffectAsync(node, process, before with { OomKills = first.OomKills }, bytes, cancellation);
     }
 
-    private async Task<LimitResult> EffectAsync(IWorldNode node, IWorldProcess process, MemoryReading before, long bytes, CancellationToken cancellation)
+    private async Task<LimitResult> EffectAsync(INode node, INodeProcess process, MemoryReading before, long bytes, CancellationToken cancellation)
     {
         var (start, seen, pressure) = (Stopwatch.GetTimestamp(), before, new MemoryPressure(before));
         do
@@ -92,7 +93,7 @@ internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDict
     /// Decides whether a node that exited under its limit ran out of memory. An exit by SIGKILL suffices, because no other fault is applied
     /// meanwhile, but an OOM kill that the kernel reports is better evidence.
     /// </summary>
-    private static async Task<LimitResult> EndOfAsync(IWorldProcess process, MemoryReading before, MemoryReading seen, string words)
+    private static async Task<LimitResult> EndOfAsync(INodeProcess process, MemoryReading before, MemoryReading seen, string words)
     {
         var code = await process.Ended;
         var isSeen = seen.OomKills > before.OomKills || process.RanOutOfMemory == true;
@@ -102,10 +103,9 @@ internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDict
     }
 
     /// <summary>Sends requests to the node and ignores the answers, because an idle node needs no memory.</summary>
-    private static async Task KeepBusyAsync(IWorldNode node, CancellationToken cancellation)
+    private static async Task KeepBusyAsync(INode node, CancellationToken cancellation)
     {
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        over.CancelAfter(PollInterval);
+        using var over = cancellation.WithTimeout(PollInterval);
         try
         {
             while (node.Process is { IsAlive: true } && await node.IsHealthyAsync(over.Token))
@@ -124,11 +124,11 @@ internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDict
     /// reading.
     /// </summary>
     private async Task<MemoryReading> LookAsync(
-        IWorldNode node, IWorldProcess process, MemoryReading last, CancellationToken cancellation) =>
-        (process.IsAlive ? await kernel.For(node.Id).TryAskAsync(new LookAtMemory(process.Pid), cancellation) : null)
-        ?? await kernel.For(node.Id).TryAskAsync(new LookAtMemoryGroup(last.Group), cancellation) ?? last;
+        INode node, INodeProcess process, MemoryReading last, CancellationToken cancellation) =>
+        (process.IsAlive ? await world.Kernel.For(node.Id).TryAskAsync(new LookAtMemory(process.Pid), cancellation) : null)
+        ?? await world.Kernel.For(node.Id).TryAskAsync(new LookAtMemoryGroup(last.Group), cancellation) ?? last;
 
-    private async Task<FaultEffect> ReleaseAsync(IWorldNode node, CancellationToken cancellation)
+    private async Task<FaultEffect> ReleaseAsync(INode node, CancellationToken cancellation)
     {
         var words = "";
         if (node.Process is not { } squeezed || await LiftAsync(node, squeezed, cancellation) is not { } seen)
@@ -136,7 +136,7 @@ internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDict
             var code = node.Process is { } dead ? await dead.Ended : 0;
             var took = await starter.StartAsync(node, StartHow.Again, cancellation);
             words = $" was down (ended with code {code}), ready again after {took.TotalMilliseconds:0} ms,";
-            seen = await kernel.For(node.Id).AskAsync(new LookAtMemory(node.Process!.Pid), cancellation);
+            seen = await world.Kernel.For(node.Id).AskAsync(new LookAtMemory(node.Process!.Pid), cancellation);
         }
 
         var process = node.Process!;
@@ -149,18 +149,18 @@ internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDict
     /// if the process is still alive afterwards, because one that the kernel has just killed causes errors before its exit is reported.
     /// </summary>
     /// <returns>The reading after the change; null if the process has exited.</returns>
-    private async Task<MemoryReading?> LiftAsync(IWorldNode node, IWorldProcess process, CancellationToken cancellation)
+    private async Task<MemoryReading?> LiftAsync(INode node, INodeProcess process, CancellationToken cancellation)
     {
         try
         {
-            await world.LimitMemoryAsync(process, null, cancellation);
-            return process.IsAlive ? await kernel.For(node.Id).AskAsync(new LookAtMemory(process.Pid), cancellation) : null;
+            await world.LimitMemoryAsync(node.Id, process, null, cancellation);
+            return process.IsAlive ? await world.Kernel.For(node.Id).AskAsync(new LookAtMemory(process.Pid), cancellation) : null;
         }
         catch (KernelException)
         {
-            await ((Task)process.Ended).WaitAsync(ExitTimeout, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var hasExited = await process.IsOverWithinAsync(ExitTimeout, cancellation);
             cancellation.ThrowIfCancellationRequested();
-            if (process.IsAlive)
+            if (!hasExited)
                 throw;
             return null;
         }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Faults;
@@ -9,10 +10,17 @@ namespace RaftTorture.Worlds.Faults;
 /// Pauses and resumes nodes. A pause is confirmed by the process state in the kernel or, where that is unavailable, by the node no longer
 /// answering.
 /// </summary>
-internal static class PauseInjector
+internal sealed class PauseInjector(IReadOnlyDictionary<string, INode> nodes) : IInjector
 {
     private static readonly TimeSpan ConfirmTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
+
+    public Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation) => fault switch
+    {
+        Fault.Pause pause => PauseAsync(nodes.Named(pause.Nodes), cancellation),
+        Fault.Resume resume => ResumeAsync(nodes.Named(resume.Nodes), cancellation),
+        _ => throw new UnreachableException($"{fault}"),
+    };
 
     /// <summary>Pauses nodes. A node that is down counts as paused.</summary>
     public static Task<FaultEffect> PauseAsync(IEnumerable<INode> nodes, CancellationToken cancellation) =>

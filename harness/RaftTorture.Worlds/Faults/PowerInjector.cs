@@ -15,17 +15,16 @@ namespace RaftTorture.Worlds.Faults;
 /// unsynced marker file, called the witness.
 /// </summary>
 internal sealed class PowerInjector(
-    IKernel kernel, IReadOnlyDictionary<string, IWorldNode> nodes, Func<NodeEndpoint, INodeDisk> diskOf, IStarter starter) : IInjector
+    IKernel kernel, IReadOnlyDictionary<string, INode> nodes, Func<NodeEndpoint, INodeDisk> diskOf, IStarter starter) : IInjector
 {
     private static readonly PowerTail[] TornTails = [PowerTail.Metadata, PowerTail.Head, PowerTail.Rest, PowerTail.Gap];
 
-    private readonly KillInjector _starts = new(starter);
     private int _tornCuts;
 
     public Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation) => fault switch
     {
-        Fault.CutPower cut => CutAsync([.. cut.Nodes.Select(id => nodes[id])], cut.Tail, cancellation),
-        Fault.RestorePower restore => _starts.StartAsync(restore.Nodes.Select(INode (id) => nodes[id]), cancellation),
+        Fault.CutPower cut => CutAsync(nodes.Named(cut.Nodes), cut.Tail, cancellation),
+        Fault.RestorePower restore => new KillInjector(starter).StartAsync(nodes.Named(restore.Nodes), cancellation),
         _ => throw new UnreachableException($"{fault}"),
     };
 
@@ -33,11 +32,11 @@ internal sealed class PowerInjector(
     /// Cuts the power of all affected nodes, taking each step on all of them together. Otherwise one node could receive and fsync data that
     /// another is about to lose.
     /// </summary>
-    private async Task<FaultEffect> CutAsync(IWorldNode[] affected, PowerTail tail, CancellationToken cancellation)
+    private async Task<FaultEffect> CutAsync(INode[] affected, PowerTail tail, CancellationToken cancellation)
     {
         tail = tail == PowerTail.Torn ? TornTails[_tornCuts++ % TornTails.Length] : tail;
         var cuts =
-            affected.ToDictionary(INode (node) => node, node => new PowerCut(kernel.For(node.Id), node, diskOf(node.Endpoint), tail));
+            affected.ToDictionary(node => node, node => new PowerCut(kernel.For(node.Id), node, diskOf(node.Endpoint), tail));
         await Task.WhenAll(cuts.Values.Select(cut => cut.StopAsync(cancellation)));
         await Task.WhenAll(cuts.Values.Select(cut => cut.PlaceWitnessAsync(cancellation)));
         await Task.WhenAll(cuts.Values.Select(cut => cut.SendKillAsync(cancellation)));
@@ -55,7 +54,7 @@ internal sealed class PowerInjector(
 /// <summary>
 /// The steps of a power cut of one node. If a step fails, later ones that would do damage are skipped, but the node is still killed and its disk released.
 /// </summary>
-internal sealed class PowerCut(IKernel kernel, IWorldNode node, INodeDisk disk, PowerTail tail)
+internal sealed class PowerCut(IKernel kernel, INode node, INodeDisk disk, PowerTail tail)
 {
     private const int WitnessBytes = 4096;
 
@@ -102,7 +101,7 @@ internal sealed class PowerCut(IKernel kernel, IWorldNode node, INodeDisk disk, 
     /// </summary>
     public async Task<FaultEffect> EndAsync(CancellationToken cancellation)
     {
-        await TryAsync(() => DieAsync(cancellation), evenAfterFailure: true);
+        await TryAsync(() => node.KillAsync(cancellation), evenAfterFailure: true);
         await TryAsync(() => disk.ReleaseAsync(cancellation), evenAfterFailure: true);
         WitnessReading? left = null;
         await TryAsync(async () => left = await kernel.AskAsync(new ReadWitness(await disk.OpenAsync(cancellation)), cancellation));
@@ -127,12 +126,6 @@ internal sealed class PowerCut(IKernel kernel, IWorldNode node, INodeDisk disk, 
         {
             TookMs = cycleMs,
         };
-    }
-
-    private async Task DieAsync(CancellationToken cancellation)
-    {
-        if (!await node.KillAsync(cancellation))
-            throw new KernelException($"pid {node.Process?.Pid} is still running after SIGKILL");
     }
 
     private async Task TryAsync(Func<Task> stepAsync, bool evenAfterFailure = false)

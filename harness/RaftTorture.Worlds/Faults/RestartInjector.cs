@@ -3,34 +3,28 @@ using RaftTorture.Linux;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Faults;
 
 /// <summary>Restarts nodes: repeatedly and all at once, as after a bad deployment, or one after the other, as in a rolling upgrade.</summary>
 internal sealed class RestartInjector(
-    IKernel kernel, IReadOnlyDictionary<string, IWorldNode> nodes, IStarter starter, ShutdownInjector shutdowns) : IInjector
+    IKernel kernel, IReadOnlyDictionary<string, INode> nodes, IStarter starter, ShutdownInjector shutdowns) : IInjector
 {
-    private readonly RepeatedRestarts _repeated = new(starter);
-    private readonly RollingRestarts _rolling = new(kernel, starter, shutdowns);
-
     public Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation) => fault switch
     {
-        Fault.RestartStorm storm => CombinedFaultEffect.OfAllAsync(Named(storm.Nodes), node => _repeated.RestartAsync(node, storm.Times, storm.GapMs, cancellation)),
-        Fault.RollingRestart rolling => _rolling.RollAsync(Named(rolling.Nodes), rolling.Version, cancellation),
+        Fault.RestartStorm storm =>
+            CombinedFaultEffect.OfAllAsync(nodes.Named(storm.Nodes), node => RepeatAsync(node, storm.Times, storm.GapMs, cancellation)),
+        Fault.RollingRestart rolling => RollAsync(nodes.Named(rolling.Nodes), rolling.Version, cancellation),
         _ => throw new UnreachableException($"{fault}"),
     };
 
-    private IWorldNode[] Named(IEnumerable<string> names) => [.. names.Select(name => nodes[name])];
-}
-
-/// <summary>
-/// Kills and restarts a node repeatedly, without waiting until it is ready. Confirmed if each start has a new process id and the last
-/// process becomes ready.
-/// </summary>
-/// <remarks>If a process exits by itself, the restarts continue, but the fault is not confirmed.</remarks>
-internal sealed class RepeatedRestarts(IStarter starter)
-{
-    public async Task<FaultEffect> RestartAsync(IWorldNode node, int times, int gapMs, CancellationToken cancellation)
+    /// <summary>
+    /// Kills and restarts a node repeatedly, without waiting until it is ready. Confirmed if each start has a new process id and the
+    /// last process becomes ready.
+    /// </summary>
+    /// <remarks>If a process exits by itself, the restarts continue, but the fault is not confirmed.</remarks>
+    private async Task<FaultEffect> RepeatAsync(INode node, int times, int gapMs, CancellationToken cancellation)
     {
         var pids = new List<int>();
         if (node.Process is { IsAlive: true } first)
@@ -54,16 +48,13 @@ internal sealed class RepeatedRestarts(IStarter starter)
         var isSeen = times > 0 && pids.Distinct().Count() == pids.Count && pids.Count >= times && unexpected.Count == 0;
         return new FaultEffect(isSeen, $"{node.Id} ran as pid {string.Join(", ", pids)}, killed {times - unexpected.Count} times; ready {took.TotalMilliseconds:0} ms after the last start{string.Concat(unexpected)}");
     }
-}
 
-/// <summary>Restarts nodes one after the other, optionally with another version. The next node follows only when the previous one is ready.</summary>
-/// <remarks>Confirmed if each node has a new process, and the kernel shows that it runs the expected program.</remarks>
-internal sealed class RollingRestarts(IKernel kernel, IStarter starter, ShutdownInjector shutdowns)
-{
-    public async Task<FaultEffect> RollAsync(IReadOnlyList<IWorldNode> nodes, NodeVersion version, CancellationToken cancellation)
+    /// <summary>Restarts nodes in turn, optionally with another version. The next follows only when the previous one is ready.</summary>
+    /// <remarks>Confirmed if each node has a new process, and the kernel shows that it runs the expected program.</remarks>
+    private async Task<FaultEffect> RollAsync(INode[] rolled, NodeVersion version, CancellationToken cancellation)
     {
         var seen = new List<FaultEffect>();
-        foreach (var node in nodes)
+        foreach (var node in rolled)
         {
             seen.Add(await RestartAsync(node, version, cancellation));
             if (!seen[^1].Confirmed)
@@ -77,7 +68,7 @@ internal sealed class RollingRestarts(IKernel kernel, IStarter starter, Shutdown
         };
     }
 
-    private async Task<FaultEffect> RestartAsync(IWorldNode node, NodeVersion version, CancellationToken cancellation)
+    private async Task<FaultEffect> RestartAsync(INode node, NodeVersion version, CancellationToken cancellation)
     {
         var mustDiffer = IsChange(node, version);
         var old = mustDiffer && node.Process is { IsAlive: true } ? await ReadProgramAsync(node, cancellation) : null;
@@ -102,7 +93,7 @@ internal sealed class RollingRestarts(IKernel kernel, IStarter starter, Shutdown
     }
 
     /// <summary>Describes what a node runs. The descriptions of two versions differ.</summary>
-    private async Task<string> ReadProgramAsync(IWorldNode node, CancellationToken cancellation)
+    private async Task<string> ReadProgramAsync(INode node, CancellationToken cancellation)
     {
         var process = node.Process!;
         var program = await kernel.For(node.Id).AskAsync(new ReadProgram(process.ServerPid, node.Endpoint.DataDirectory), cancellation);
@@ -110,7 +101,7 @@ internal sealed class RollingRestarts(IKernel kernel, IStarter starter, Shutdown
     }
 
     /// <summary>Whether the node must run another program than before.</summary>
-    private static bool IsChange(IWorldNode node, NodeVersion version) => version switch
+    private static bool IsChange(INode node, NodeVersion version) => version switch
     {
         NodeVersion.Other => !node.RunsOtherVersion,
         NodeVersion.First => node.RunsOtherVersion,

@@ -3,6 +3,7 @@ using RaftTorture.Linux;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Faults;
 
@@ -23,10 +24,10 @@ internal sealed class ShutdownInjector(IKernel kernel, OperationSettings setting
     private static readonly TimeSpan StallAfter = TimeSpan.FromMilliseconds(30);
 
     /// <summary>Stops the node. Confirmed if it was running, has exited, and no longer answers.</summary>
-    public Task<FaultEffect> StopAsync(IWorldNode node, CancellationToken cancellation) => StopAsync(node, new(), cancellation);
+    public Task<FaultEffect> StopAsync(INode node, CancellationToken cancellation) => StopAsync(node, new(), cancellation);
 
     /// <summary>Stops the nodes at once, and pauses the stalled ones around the signal.</summary>
-    public async Task<FaultEffect> StopAsync(IWorldNode[] nodes, IWorldNode[] stalled, CancellationToken cancellation)
+    public async Task<FaultEffect> StopAsync(INode[] nodes, INode[] stalled, CancellationToken cancellation)
     {
         if (stalled is [])
             return await CombinedFaultEffect.OfAllAsync(nodes, node => StopAsync(node, cancellation));
@@ -53,7 +54,7 @@ internal sealed class ShutdownInjector(IKernel kernel, OperationSettings setting
     }
 
     /// <param name="signalled">Completed when the signal was sent, or will not be.</param>
-    private async Task<FaultEffect> StopAsync(IWorldNode node, TaskCompletionSource signalled, CancellationToken cancellation)
+    private async Task<FaultEffect> StopAsync(INode node, TaskCompletionSource signalled, CancellationToken cancellation)
     {
         // Ask the kernel first, so that a crash just before the signal is not mistaken for a clean shutdown.
         if (node.Process is not { IsAlive: true } process

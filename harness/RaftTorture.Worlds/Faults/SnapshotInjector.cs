@@ -1,5 +1,6 @@
 using RaftTorture.Kv.Api;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Systems;
 using RaftTorture.Worlds.Nodes;
 
@@ -7,9 +8,12 @@ namespace RaftTorture.Worlds.Faults;
 
 /// <summary>Makes nodes write a snapshot. Confirmed if the latest snapshot of each node covers more of the log than before.</summary>
 /// <param name="maxDelay">See <see cref="IOperatedSystem.MaxEffectDelay"/>.</param>
-internal sealed class SnapshotInjector(TimeSpan maxDelay = default)
+internal sealed class SnapshotInjector(IReadOnlyDictionary<string, INode> all, TimeSpan maxDelay) : IInjector
 {
     private readonly EffectDelay _delay = new(TimeSpan.FromSeconds(2), maxDelay);
+
+    public Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation) =>
+        TakeAsync(all.Named(((Fault.TakeSnapshot)fault).Nodes), cancellation);
 
     /// <summary>
     /// Requests the snapshots. Confirmed if at least one node had new entries, and every such node wrote a snapshot. A node without new
@@ -40,28 +44,24 @@ internal sealed class SnapshotInjector(TimeSpan maxDelay = default)
                 before = await node.Api.ReachAsync(cancellation) ?? before;
             if (before is not { } then || !HasNewEntries(then))
                 return null;
-            if (!await AskAsync(node, request, cancellation))
+            var reply = await node.Admin.SnapshotAsync(cancellation);
+            request.Record(node.Id, "snapshot", reply);
+            if (reply is not AdminReply.Ok)
                 return await SeekAsync();
             return await _delay.AwaitAsync(SeekAsync, cancellation)
                 ?? new FaultEffect(false, $"not confirmed within {request.ElapsedMs:0} ms: the snapshot stays at {then.Snapshot}");
 
-            async Task<FaultEffect?> SeekAsync() => await node.Api.ReachAsync(cancellation) is { } now && now.Snapshot > then.Snapshot
-                ? Advanced(node.Id, then, now, request)
-                : null;
+            async Task<FaultEffect?> SeekAsync()
+            {
+                if (await node.Api.ReachAsync(cancellation) is not { } now || now.Snapshot <= then.Snapshot)
+                    return null;
+                var change = $"snapshot {then.Snapshot} > {now.Snapshot}, log from {then.First} > {now.First}";
+                return new(true, $"{node.Id} {change}, after {request.ElapsedMs:0} ms");
+            }
         }
     }
 
     private static bool HasNewEntries(SnapshotStatus reach) => reach.Applied > reach.Snapshot;
-
-    private static async Task<bool> AskAsync(INode node, AdminRequestRetry retry, CancellationToken cancellation)
-    {
-        var reply = await node.Admin.SnapshotAsync(cancellation);
-        retry.Record(node.Id, "snapshot", reply);
-        return reply is AdminReply.Ok;
-    }
-
-    private static FaultEffect Advanced(string node, SnapshotStatus before, SnapshotStatus now, AdminRequestRetry retry) =>
-        new(true, $"{node} snapshot {before.Snapshot} > {now.Snapshot}, log from {before.First} > {now.First}, after {retry.ElapsedMs:0} ms");
 
     /// <param name="HasAdvanced">Null if there was nothing to write.</param>
     private sealed record SnapshotResult(bool? HasAdvanced, string Evidence);

@@ -26,14 +26,14 @@ internal sealed class SystemCallPointInjector(InjectorContext context) : IInject
     private static readonly TimeSpan WorkTime = TimeSpan.FromSeconds(1);
 
     private readonly PowerInjector _power = new(context.Kernel, context.Nodes, context.World.DiskOf, context.Starter);
-    private readonly KillInjector _starts = new((node, cancellation) => StartAsync(context.Starter, (IWorldNode)node, cancellation));
+    private readonly KillInjector _starts = new((node, cancellation) => StartAsync(context.Starter, node, cancellation));
     private readonly ClusterActivityDriver _steps = new(context);
 
     /// <summary>The fault that calls for a second crash of all nodes after recovery; null if there is none.</summary>
     private PointFault? _later;
 
     /// <summary>The nodes that were crashed a second time. All of them must start again.</summary>
-    private IWorldNode[] _crashedLater = [];
+    private INode[] _crashedLater = [];
 
     /// <summary>The result of a fault during the first start. It is kept for the nemesis, which begins later.</summary>
     private FaultEffect? _atStart;
@@ -50,7 +50,7 @@ internal sealed class SystemCallPointInjector(InjectorContext context) : IInject
     {
         Fault.StrikePoint { Strike.Step: ClusterActivity.Start } => Task.FromResult(_atStart ?? new FaultEffect(false, "the nodes had started already")),
         Fault.StrikePoint strike => StrikeAsync(strike, cancellation),
-        Fault.LeavePoint leave => LeaveAsync(context.Named(leave.Nodes), cancellation),
+        Fault.LeavePoint leave => LeaveAsync(context.Nodes.Named(leave.Nodes), cancellation),
         _ => throw new UnreachableException($"{fault}"),
     };
 
@@ -74,7 +74,7 @@ internal sealed class SystemCallPointInjector(InjectorContext context) : IInject
 
     private async Task<FaultEffect> StrikeAsync(Fault.StrikePoint fault, CancellationToken cancellation)
     {
-        var nodes = context.Named(fault.Nodes);
+        var nodes = context.Nodes.Named(fault.Nodes);
         var (effect, step) = (fault.Strike.Effect, fault.Strike.Step);
         var counted = await _steps.PrepareAsync(step, nodes, cancellation);
         if (fault.Strike.IsLossOfFlushes && fault.HitsAll && step == ClusterActivity.Load)
@@ -99,7 +99,7 @@ internal sealed class SystemCallPointInjector(InjectorContext context) : IInject
     /// <summary>
     /// Completes a fault whose point was reached: for a kill or a power cut, it crashes the nodes that were stopped there.
     /// </summary>
-    private async Task<FaultEffect> EndAsync(Fault.StrikePoint fault, IWorldNode[] nodes, IWorldNode first, PointReached reached, CancellationToken cancellation)
+    private async Task<FaultEffect> EndAsync(Fault.StrikePoint fault, INode[] nodes, INode first, PointReached reached, CancellationToken cancellation)
     {
         var struck = fault.HitsAll ? nodes : [first];
         (_later, _crashedLater) = (fault.Strike.HitsAllLater ? fault.Strike : null, []);
@@ -118,7 +118,7 @@ internal sealed class SystemCallPointInjector(InjectorContext context) : IInject
     /// Cuts the power. After a call that changes a file name, the name is durable and the content is lost, because a file system may write
     /// the two in any order.
     /// </summary>
-    private async Task<FaultEffect> CutPowerAsync(IWorldNode[] nodes, PointFault strike, CancellationToken cancellation)
+    private async Task<FaultEffect> CutPowerAsync(INode[] nodes, PointFault strike, CancellationToken cancellation)
     {
         if (strike.IsLossOfFlushes)
             await Task.Delay(LossTime, cancellation);
@@ -126,12 +126,12 @@ internal sealed class SystemCallPointInjector(InjectorContext context) : IInject
         return await _power.ApplyAsync(new Fault.CutPower([.. nodes.Select(node => node.Id)], tail), cancellation);
     }
 
-    private async Task<FaultEffect> LeaveAsync(IWorldNode[] nodes, CancellationToken cancellation)
+    private async Task<FaultEffect> LeaveAsync(INode[] nodes, CancellationToken cancellation)
     {
         foreach (var node in nodes)
         {
             if (await node.IsStoppedAsync(cancellation) is true)
-                await node.KillAsync(cancellation); // It was stopped at a point, but could not be killed there.
+                await node.TryKillAsync(cancellation); // It was stopped at a point, but could not be killed there.
         }
 
         var stopped = _steps.TakeStopped(nodes.Union(_crashedLater));
@@ -166,17 +166,17 @@ internal sealed class SystemCallPointInjector(InjectorContext context) : IInject
     /// Restarts a node, which must succeed after any crash. An exit before it is ready is a finding, like an exit while it accepts
     /// requests.
     /// </summary>
-    private static async Task<TimeSpan> StartAsync(IStarter starter, IWorldNode node, CancellationToken cancellation)
+    private static async Task<TimeSpan> StartAsync(IStarter starter, INode node, CancellationToken cancellation)
     {
         await starter.LaunchAsync(node, StartHow.Again, cancellation);
         return await starter.RecoverAsync(node, cancellation);
     }
 
-    private static void ExpectEnd(IWorldNode[] nodes, bool isExpected)
+    private static void ExpectEnd(INode[] nodes, bool isExpected)
     {
-        foreach (var process in nodes.Select(node => node.Process).OfType<IWorldProcess>().Where(process => process.IsAlive))
+        foreach (var process in nodes.Select(node => node.Process).OfType<INodeProcess>().Where(process => process.IsAlive))
             process.IsEndExpected = isExpected;
     }
 
-    private static ImmutableArray<string> DirectoriesOf(IEnumerable<IWorldNode> nodes) => [.. nodes.Select(node => node.Endpoint.DataDirectory)];
+    private static ImmutableArray<string> DirectoriesOf(IEnumerable<INode> nodes) => [.. nodes.Select(node => node.Endpoint.DataDirectory)];
 }

@@ -9,12 +9,12 @@ namespace RaftTorture.Worlds.Faults;
 /// Requests a leadership transfer. Confirmed if the old leader accepts the request and another node then leads in a later term.
 /// </summary>
 /// <param name="maxDelay">See <see cref="Systems.IOperatedSystem.MaxEffectDelay"/>.</param>
-internal sealed class TransferInjector(IReadOnlyDictionary<string, INode> nodes, TimeSpan maxDelay = default)
+internal sealed class TransferInjector(IReadOnlyDictionary<string, INode> nodes, TimeSpan maxDelay) : IInjector
 {
     private readonly EffectDelay _delay = new(TimeSpan.FromSeconds(1), maxDelay);
 
-    public Task<FaultEffect> TransferAsync(Fault.Transfer transfer, CancellationToken cancellation) =>
-        AdminRequestRetry.RunAsync(retry => TryAsync(transfer.To, retry, cancellation), cancellation);
+    public Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation) =>
+        AdminRequestRetry.RunAsync(retry => TryAsync(((Fault.Transfer)fault).To, retry, cancellation), cancellation);
 
     private async Task<FaultEffect?> TryAsync(string? to, AdminRequestRetry retry, CancellationToken cancellation)
     {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Formats.Tar;
 using System.Security.Cryptography;
 using System.Text;
@@ -15,24 +14,18 @@ internal sealed class FileTree
 
     private readonly SortedDictionary<string, Leaf> _leaves = new(StringComparer.Ordinal);
 
-    private abstract record Leaf
+    /// <param name="Text">The content of a file, or the target of a link.</param>
+    /// <param name="Source">The file of this machine that is copied instead, with links followed; null if there is none.</param>
+    private sealed record Leaf(TarEntryType Type, string Text = "", string? Source = null)
     {
-        /// <summary>A copy of a file on this machine; links are followed.</summary>
-        public sealed record Copy(string Source) : Leaf;
-
-        public sealed record Text(string Content) : Leaf;
-
-        public sealed record Link(string Target) : Leaf;
-
-        /// <summary>A directory like <c>/tmp</c>, writable for everybody.</summary>
-        public sealed record Open : Leaf;
+        public Stream Open() => Source is null ? new MemoryStream(Encoding.UTF8.GetBytes(Text)) : File.OpenRead(Source);
     }
 
     public int Count => _leaves.Count;
 
     public bool Holds(string place) => _leaves.ContainsKey(Relative(place));
 
-    public void AddFile(string place, string source) => _leaves[Relative(place)] = new Leaf.Copy(source);
+    public void AddFile(string place, string source) => _leaves[Relative(place)] = new(TarEntryType.RegularFile, Source: source);
 
     /// <summary>Adds all files below a directory.</summary>
     public void AddDirectory(string place, string source)
@@ -41,11 +34,12 @@ internal sealed class FileTree
             AddFile($"{place}/{Path.GetRelativePath(source, file)}", file);
     }
 
-    public void AddText(string place, string content) => _leaves[Relative(place)] = new Leaf.Text(content);
+    public void AddText(string place, string content) => _leaves[Relative(place)] = new(TarEntryType.RegularFile, content);
 
-    public void AddLink(string place, string target) => _leaves[Relative(place)] = new Leaf.Link(target);
+    public void AddLink(string place, string target) => _leaves[Relative(place)] = new(TarEntryType.SymbolicLink, target);
 
-    public void AddOpenDirectory(string place) => _leaves[Relative(place)] = new Leaf.Open();
+    /// <summary>Adds a directory like <c>/tmp</c>, writable for everybody.</summary>
+    public void AddOpenDirectory(string place) => _leaves[Relative(place)] = new(TarEntryType.Directory);
 
     /// <summary>A hash of all paths and contents: 12 hexadecimal digits.</summary>
     public string Hash()
@@ -53,8 +47,9 @@ internal sealed class FileTree
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         foreach (var (place, leaf) in _leaves)
         {
-            hash.AppendData(Encoding.UTF8.GetBytes($"{leaf.GetType().Name} {place}\0"));
-            hash.AppendData(Digest(leaf));
+            using var content = leaf.Open();
+            hash.AppendData(Encoding.UTF8.GetBytes($"{leaf.Type} {place}\0"));
+            hash.AppendData(SHA256.HashData(content));
         }
 
         return Convert.ToHexStringLower(hash.GetHashAndReset())[..12];
@@ -94,41 +89,13 @@ internal sealed class FileTree
         }
     }
 
-    private static byte[] Digest(Leaf leaf)
+    private static PaxTarEntry EntryOf(string place, Leaf leaf)
     {
-        switch (leaf)
-        {
-            case Leaf.Copy copy:
-                using (var file = File.OpenRead(copy.Source))
-                    return SHA256.HashData(file);
-            case Leaf.Text text:
-                return SHA256.HashData(Encoding.UTF8.GetBytes(text.Content));
-            case Leaf.Link link:
-                return SHA256.HashData(Encoding.UTF8.GetBytes(link.Target));
-            case Leaf.Open:
-                return [];
-            default:
-                throw new UnreachableException();
-        }
-    }
-
-    private static PaxTarEntry EntryOf(string place, Leaf leaf) => leaf switch
-    {
-        Leaf.Copy copy => Entry(TarEntryType.RegularFile, place, IsRunnable(copy.Source) ? Runnable : Readable, File.OpenRead(copy.Source)),
-        Leaf.Text text => Entry(TarEntryType.RegularFile, place, Readable, new MemoryStream(Encoding.UTF8.GetBytes(text.Content))),
-        Leaf.Link link => Entry(TarEntryType.SymbolicLink, place, Everybody, null, link.Target),
-        Leaf.Open => Entry(TarEntryType.Directory, place, Everybody, null),
-        _ => throw new UnreachableException(),
-    };
-
-    private static PaxTarEntry Entry(TarEntryType type, string place, UnixFileMode mode, Stream? content, string? target = null)
-    {
-        var entry = new PaxTarEntry(type, place) { Mode = mode, ModificationTime = DateTimeOffset.UnixEpoch };
-        // Setting a property that the entry type does not have throws, even for null.
-        if (content is not null)
-            entry.DataStream = content;
-        if (target is not null)
-            entry.LinkName = target;
+        var entry = new PaxTarEntry(leaf.Type, place) { Mode = Everybody, ModificationTime = DateTimeOffset.UnixEpoch };
+        if (leaf.Type == TarEntryType.SymbolicLink)
+            entry.LinkName = leaf.Text;
+        if (leaf.Type == TarEntryType.RegularFile)
+            (entry.DataStream, entry.Mode) = (leaf.Open(), leaf.Source is { } file && IsRunnable(file) ? Runnable : Readable);
         return entry;
     }
 

@@ -4,31 +4,39 @@ using System.Net;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Processes;
+using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
+using RaftTorture.Systems.Reference;
 using RaftTorture.Worlds.Local.Faults;
 using RaftTorture.Worlds.Local.Network;
-using RaftTorture.Worlds.Loopback;
 using RaftTorture.Worlds.Netns;
 using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Local;
 
-/// <summary>Node processes on loopback, with a proxy of the harness for each directed link between peers. Works on every operating system.</summary>
+/// <summary>
+/// Node processes on loopback. They need no privileges, so tests can use this world. Nodes that can share an address run on every operating
+/// system, with a proxy of the harness for each directed link. Others get an address each, and have no network faults.
+/// </summary>
 /// <remarks>Clients connect to the nodes directly.</remarks>
-internal sealed class LocalWorld(LocalWorldOptions options) : IWorld
+internal sealed class LocalWorld(ClusterSetup setup) : IWorld
 {
     /// <summary>Nodes get no libfaketime here, because it would leave files of killed nodes in /dev/shm.</summary>
-    public const string WhyNoFaketime = "which only the netns and docker worlds load";
+    private const string WhyNoFaketime = "which only the netns and docker worlds load";
 
-    /// <summary>Whether the kernel can end nodes with this process. Without that, the next run ends those of a killed one.</summary>
-    private static readonly bool CanTie = OperatingSystem.IsLinux() && File.Exists("/usr/bin/setpriv");
+    /// <summary>The environment variable that marks the nodes. Their children inherit it, even in sessions of their own.</summary>
+    private const string MarkVariable = "RAFTTORTURE_LOOPBACK";
+
+    /// <summary>Lets the kernel end a node with this process, where possible. Otherwise the next run ends those of a killed one.</summary>
+    private static readonly string[] Tie = File.Exists("/usr/bin/setpriv") ? ["/usr/bin/setpriv", "--pdeathsig", "KILL"] : [];
 
     /// <summary>Gives a node its own session, where possible: Ctrl-C goes to a process group, and is meant for the harness.</summary>
-    private static readonly string[] OwnSession = OperatingSystem.IsLinux() && File.Exists("/usr/bin/setsid") ? ["/usr/bin/setsid"] : [];
+    private static readonly string[] OwnSession =
+        OperatingSystem.IsLinux() && ExternalProgram.Locate("setsid") is { } setsid ? [setsid] : [];
 
     private static readonly Ability Proxies = new(true, "proxies in the harness");
 
@@ -36,15 +44,22 @@ internal sealed class LocalWorld(LocalWorldOptions options) : IWorld
         Ability.Missing(
             "Windows cannot pause a process (SIGSTOP is POSIX)", $"{WorldCatalog.AdviceToOmit("pause")}, or run on Linux or macOS");
 
+    private static readonly Ability NoKernel =
+        Ability.Missing("processes on loopback have no network or disk of their own", "use --world netns or --world docker");
+
     private readonly string _mark = $"{Guid.NewGuid():n}";
     private readonly ProcessLauncher _launcher = new();
-    private readonly ConcurrentDictionary<string, WorldProcess> _processes = new();
-    private readonly ConcurrentQueue<string> _notices = new();
+    private readonly ConcurrentDictionary<string, NodeProcess> _processes = new();
+    private readonly List<string> _notices = [];
     private readonly List<PortReservation> _ports = [];
     private LocalNetwork? _network;
     private BrokenGreetings? _greetings;
 
-    public IKernel Kernel { get; } = options.Kernel ?? new OwnKernel();
+    public IKernel Kernel { get; init; } = new OwnKernel();
+
+    public RunRegistry RunRegistry { get; init; } = RunRegistry.OfThisMachine;
+
+    public SetLinkShape SetShape { get; init; } = static (proxy, direction, shape) => proxy.Reshape(direction, shape);
 
     public IReadOnlyList<NodeEndpoint> Endpoints { get; private set; } = [];
 
@@ -52,36 +67,28 @@ internal sealed class LocalWorld(LocalWorldOptions options) : IWorld
 
     public IReadOnlyDictionary<string, MessagesSeen> Messages => _network?.Messages.Seen ?? ImmutableDictionary<string, MessagesSeen>.Empty;
 
-    /// <param name="factory">A system whose nodes can share an address.</param>
+    /// <summary>Whether the nodes are not reference nodes, which end with their harness and start no other processes.</summary>
+    private bool IsOfOthers => setup.System is not ReferenceSystem;
+
     /// <exception cref="PlanException">The system does not support the plan.</exception>
+    /// <exception cref="ClusterException">The nodes need an address each, and this platform has only one.</exception>
     public static async Task<PreparedWorld> OpenAsync(Plan plan, SystemFactory factory, CancellationToken cancellation)
     {
-        var kinds = NemesisCatalog.Kinds(plan);
-        var abilities = await factory.AskAsync(plan, system =>
-        {
-            WorldAbilities.Demand(plan, system);
-            return AbilitiesAsync(system, kinds, cancellation, ClockMethods.Parse(plan.ClockMethod));
-        });
-        var isReference = plan.System == Plan.ReferenceSystem;
-        var world = PreparedWorld.For(plan, factory, abilities, (system, runDirectory, runId) => new LocalWorld(new LocalWorldOptions
-        {
-            Nodes = plan.Nodes,
-            RunDirectory = runDirectory,
-            RunId = runId,
-            Ports = [.. system.ServedPorts.Append(system.PeerPort).Distinct()],
-            PeerPort = system.PeerPort,
-            Seed = plan.Seed,
-            IsOfOthers = !isReference,
-            BreaksGreetings = isReference,
-            HasProxies = isReference || kinds.Any(kind => kind is FaultKind.Partition or FaultKind.Packet),
-            Watched = SeccompLaunch.Of(plan, system.PeerPort),
-        }));
-        return isReference && !plan.Nemesis.Contains(FaultKind.Clock.Word()) && abilities.Of(FaultKind.Clock) is { Works: false } clock
+        var abilities = factory.Ask(plan, system => system.CanShareAddress)
+            ? await factory.AskAsync(plan, system =>
+            {
+                WorldAbilities.Demand(plan, system);
+                return AbilitiesAsync(system, NemesisCatalog.Kinds(plan), cancellation, ClockMethods.Parse(plan.ClockMethod));
+            })
+            : await AbilitiesWithoutProxiesAsync(plan, factory, cancellation);
+        var world = PreparedWorld.For(plan, factory, abilities, setup => new LocalWorld(setup));
+        var hasDefaultClock = plan.System == Plan.ReferenceSystem && !plan.Nemesis.Contains(FaultKind.Clock.Word());
+        return hasDefaultClock && abilities.Of(FaultKind.Clock) is { Works: false } clock
             ? world with { Warnings = [$"this run has no clock faults: {clock.Words}"] }
             : world;
     }
 
-    /// <summary>The faults that a system supports here.</summary>
+    /// <summary>The faults that a system whose nodes share an address supports here.</summary>
     /// <param name="asked">Crash points and clock faults are probed only if they are among these, because each starts a process.</param>
     public static async Task<WorldAbilities> AbilitiesAsync(
         ISystem system, IEnumerable<FaultKind> asked, CancellationToken cancellation, ClockMethod clockMethod = ClockMethod.Auto)
@@ -98,42 +105,37 @@ internal sealed class LocalWorld(LocalWorldOptions options) : IWorld
             .Except(FaultKind.Pause, OperatingSystem.IsWindows() ? NoPause : null);
     }
 
-    /// <remarks>All ports are reserved before any node may listen on its own, so that none takes that of another.</remarks>
     public async Task PrepareAsync(CancellationToken cancellation)
     {
-        foreach (var sentence in options.RunRegistry.End())
-            _notices.Enqueue(sentence);
-        foreach (var sentence in OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess ? await KernelSweep.EndOfNetnsAsync(Kernel, cancellation) : [])
-            _notices.Enqueue(sentence);
+        var isRoot = OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess;
+        _notices.AddRange(RunRegistry.End());
+        _notices.AddRange(isRoot ? await KernelSweep.EndOfNetnsAsync(Kernel, cancellation) : []);
         try
         {
-            var ports = options.Nodes.ToDictionary(node => node, _ => options.Ports.ToImmutableSortedDictionary(port => port, _ => Reserve()));
-            var peerPorts = ports.ToDictionary(node => node.Key, node => new IPEndPoint(IPAddress.Loopback, node.Value[options.PeerPort]));
-            _network = new LocalNetwork(peerPorts, new SeededRandom(options.Seed).Fork("links"), options.SetShape);
-            _greetings = options.BreaksGreetings ? new BrokenGreetings(peerPorts) : null;
-            Endpoints = [.. options.Nodes.Select(node => EndpointOf(node, new SharedAddress(ports[node], ProxiesOf(node, _network))))];
+            Endpoints = setup.System.CanShareAddress ? ShareAddress() : SeparateAddresses();
         }
         catch (Exception failure) when (Shortage.IsCauseOf(failure))
         {
             throw Shortage.ToClusterException(failure);
         }
 
-        _ports.ForEach(port => port.AllowListening());
+        foreach (var endpoint in Endpoints)
+            Directory.CreateDirectory(endpoint.DataDirectory);
     }
 
-    public async Task<IWorldProcess> LaunchAsync(NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation)
+    public async Task<INodeProcess> LaunchAsync(NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation)
     {
-        string[] tie = options.IsOfOthers && CanTie ? ["setpriv", "--pdeathsig", "KILL"] : [];
-        string[] command = [.. OwnSession, .. tie, .. launch.InstalledProgram, .. launch.Arguments];
-        var environment = launch.Environment.SetItem(MarkedProcesses.Variable, _mark);
-        var process = await _launcher.StartAsync(node.Node, options.Watched?.Command(command) ?? command, environment, launch.Directory);
+        var watched = SeccompLaunch.Of(setup);
+        string[] command = [.. OwnSession, .. IsOfOthers ? Tie : [], .. launch.InstalledProgram, .. launch.Arguments];
+        var environment = launch.Environment.SetItem(MarkVariable, _mark);
+        var process = await _launcher.StartAsync(node.Node, watched?.Command(command) ?? command, environment, launch.Directory);
         if (launch.HasEmptyInput)
             process.StandardInput.Close();
-        var started = new WorldProcess(process, log, "/proc/self/ns/net", node.DataDirectory);
+        var started = new NodeProcess(process, log, node.DataDirectory);
         _processes[node.Node] = started;
-        options.RunRegistry.Register(options.RunId, _processes.Values.Select(each => each.Identity).OfType<ProcessIdentity>());
-        if (options.Watched is { } watched)
-            await watched.AttachAsync(Kernel, node, started.Pid, cancellation);
+        RunRegistry.Register(setup.RunId, _processes.Values.Select(each => each.Identity).OfType<ProcessIdentity>());
+        if (watched is not null)
+            await watched.AttachAsync(Kernel, node, started, cancellation);
         return started;
     }
 
@@ -146,18 +148,14 @@ internal sealed class LocalWorld(LocalWorldOptions options) : IWorld
 
     public INodeDisk DiskOf(NodeEndpoint node) => new PlainDisk(node.DataDirectory);
 
-    public Task<long?> LimitMemoryAsync(IWorldProcess started, long? bytes, CancellationToken cancellation) =>
-        throw new KernelException("the local world cannot limit memory");
-
     public async ValueTask DisposeAsync()
     {
         try
         {
             foreach (var started in _processes.Values.Where(started => started.IsAlive))
                 Signal.Kill.SendTo(started.Pid);
-            if (options.IsOfOthers && OperatingSystem.IsLinux())
-                MarkedProcesses.Kill(_mark);
-            await Task.WhenAll(_processes.Values.Select(started => started.Ended));
+            foreach (var pid in IsOfOthers ? KernelFiles.ListProcesses().Where(HasMark) : [])
+                Signal.Kill.SendTo(pid);
             _greetings?.Dispose();
             if (_network is not null)
                 await _network.DisposeAsync();
@@ -169,7 +167,48 @@ internal sealed class LocalWorld(LocalWorldOptions options) : IWorld
             await Kernel.DisposeAsync();
         }
 
-        options.RunRegistry.Unregister(options.RunId);
+        RunRegistry.Unregister(setup.RunId);
+    }
+
+    private static async Task<WorldAbilities> AbilitiesWithoutProxiesAsync(Plan plan, SystemFactory factory, CancellationToken cancellation)
+    {
+        if (!OperatingSystem.IsLinux())
+            throw new ClusterException("each node needs its own loopback address, which only Linux provides: use --world docker");
+        await using var kernel = new OwnKernel();
+        var abilities = await WorldAbilities.ProbeAsync(plan, factory, kernel, cancellation, WhyNoFaketime);
+        foreach (var kind in Enum.GetValues<FaultKind>().Except([FaultKind.Kill, FaultKind.Pause, FaultKind.Clock, FaultKind.Point]))
+            abilities = abilities.Except(kind, kind.IsAsked() ? null : NoKernel);
+        return abilities;
+    }
+
+    private bool HasMark(int pid) => KernelFiles.ReadText($"/proc/{pid}/environ").Split('\0').Contains($"{MarkVariable}={_mark}");
+
+    /// <summary>The addresses are random, so that concurrent clusters do not use the same ones.</summary>
+    private NodeEndpoint[] SeparateAddresses()
+    {
+        var subnet = $"127.{Random.Shared.Next(1, 255)}.{Random.Shared.Next(255)}";
+        return [.. setup.Plan.Nodes.Select((node, n) => new NodeEndpoint(node, IPAddress.Parse($"{subnet}.{n + 1}"), setup.DataOf(node)))];
+    }
+
+    /// <summary>Reserves all ports before any node may listen on its own, so that none takes that of another.</summary>
+    private NodeEndpoint[] ShareAddress()
+    {
+        var (nodes, system) = (setup.Plan.Nodes, setup.System);
+        var used = system.ServedPorts.Append(system.PeerPort).Distinct();
+        var ports = nodes.ToDictionary(node => node, _ => used.ToImmutableSortedDictionary(port => port, _ => Reserve()));
+        var peerPorts = ports.ToDictionary(node => node.Key, node => new IPEndPoint(IPAddress.Loopback, node.Value[system.PeerPort]));
+        _network = new LocalNetwork(peerPorts, new SeededRandom(setup.Plan.Seed).Fork("links"), SetShape);
+        _greetings = setup.IsReference ? new BrokenGreetings(peerPorts) : null;
+        _ports.ForEach(port => port.AllowListening());
+        return [.. nodes.Select(EndpointOf)];
+
+        NodeEndpoint EndpointOf(string node)
+        {
+            // With proxies a node has another address for each peer, which not every system accepts.
+            var links = _network.Links.Where(link => link.From == node && (setup.HasNetworkFaults || setup.IsReference));
+            var proxies = links.ToImmutableSortedDictionary(link => link.To, link => $"{_network[link].Address}");
+            return new(node, IPAddress.Loopback, setup.DataOf(node)) { Shared = new(ports[node], proxies) };
+        }
     }
 
     private int Reserve()
@@ -177,53 +216,4 @@ internal sealed class LocalWorld(LocalWorldOptions options) : IWorld
         _ports.Add(new PortReservation());
         return _ports[^1].Address.Port;
     }
-
-    private NodeEndpoint EndpointOf(string node, SharedAddress shared)
-    {
-        var data = Path.GetFullPath(Path.Combine(options.RunDirectory, "nodes", node, "data"));
-        Directory.CreateDirectory(data);
-        return new NodeEndpoint(node, IPAddress.Loopback, data) { Shared = shared };
-    }
-
-    private ImmutableSortedDictionary<string, string> ProxiesOf(string node, LocalNetwork network) =>
-        options.Nodes.Where(peer => peer != node && options.HasProxies).ToImmutableSortedDictionary(peer => peer, peer => $"{network[new Link(node, peer)].Address}");
-}
-
-internal sealed record LocalWorldOptions
-{
-    public required ImmutableArray<string> Nodes { get; init; }
-
-    /// <summary>Each node gets <c>nodes/ID/data</c> here. The data remain after the run.</summary>
-    public required string RunDirectory { get; init; }
-
-    /// <summary>Identifies the run in the registry.</summary>
-    public required string RunId { get; init; }
-
-    /// <summary>All ports of the system. Each node gets others in their place.</summary>
-    public required ImmutableArray<int> Ports { get; init; }
-
-    /// <summary>The one of them that peers connect to.</summary>
-    public required int PeerPort { get; init; }
-
-    /// <summary>Whether nodes connect to each other through proxies, which partitions and packet faults need. A node then has another address for each peer.</summary>
-    public bool HasProxies { get; init; } = true;
-
-    /// <summary>Whether the nodes are no reference nodes, which end with their harness by themselves and start no other processes.</summary>
-    public bool IsOfOthers { get; init; }
-
-    /// <summary>Whether each partition also leaves <see cref="BrokenGreetings"/> behind, for reference nodes.</summary>
-    public bool BreaksGreetings { get; init; }
-
-    /// <summary>How to start nodes whose system calls are struck; null if none are.</summary>
-    public SeccompLaunch? Watched { get; init; }
-
-    /// <summary>Seed for the jitter of links.</summary>
-    public long Seed { get; init; }
-
-    public RunRegistry RunRegistry { get; init; } = RunRegistry.OfThisMachine;
-
-    public SetLinkShape SetShape { get; init; } = static (proxy, direction, shape) => proxy.Reshape(direction, shape);
-
-    /// <summary>Sends the signals of faults; null for this machine's own kernel. The world disposes it.</summary>
-    public IKernel? Kernel { get; init; }
 }

@@ -1,7 +1,6 @@
 using RaftTorture.Kv.Api;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Lockstep;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Lockstep;
 using RaftTorture.Systems;
 using RaftTorture.Worlds.Faults;
@@ -11,7 +10,7 @@ namespace RaftTorture.Worlds.Lockstep;
 
 /// <summary>Carries out operator actions on the nodes of a world.</summary>
 internal sealed class ClusterOperator(
-    Func<string, IWorldNode> nodeOf, Func<NodeEndpoint, INodeDisk> diskOf, IStarter starter, MembershipBehavior members) : IClusterOperator
+    Func<string, INode> nodeOf, Func<NodeEndpoint, INodeDisk> diskOf, IStarter starter, MembershipBehavior members) : IClusterOperator
 {
     private readonly HashSet<string> _wiped = [];
 
@@ -61,8 +60,7 @@ internal sealed class ClusterOperator(
 
     public async Task WipeAsync(string node, CancellationToken cancellationToken)
     {
-        if (!await nodeOf(node).KillAsync(cancellationToken))
-            throw new ClusterException($"{node} is still running after SIGKILL");
+        await nodeOf(node).KillAsync(cancellationToken);
         await diskOf(nodeOf(node).Endpoint).WipeAsync(cancellationToken);
         nodeOf(node).Admin.RenewId();
         _wiped.Add(node);

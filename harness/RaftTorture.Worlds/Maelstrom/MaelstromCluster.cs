@@ -5,7 +5,9 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Processes;
+using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Running.Files;
 using RaftTorture.Scenarios;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Masking;
@@ -13,6 +15,7 @@ using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Worlds.Faults;
+using RaftTorture.Worlds.Network;
 using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Maelstrom;
@@ -25,7 +28,7 @@ public sealed class MaelstromCluster : ICluster
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
-    private readonly MaelstromOptions _options;
+    private readonly MaelstromSetup _setup;
     private readonly MessageNetwork _network;
     private readonly NetworkInjector _networkFaults;
     private readonly KillInjector _kills;
@@ -39,25 +42,26 @@ public sealed class MaelstromCluster : ICluster
     private bool _isDisposed;
 
     /// <summary>Creates directories and the network. Starts no process.</summary>
-    public MaelstromCluster(MaelstromOptions options)
+    internal MaelstromCluster(MaelstromSetup setup)
     {
-        _options = options;
-        _rpcs = RpcCatalog.Of(options.Workload);
-        var random = new SeededRandom(options.Seed).Fork("messages");
-        _network = new MessageNetwork(options.Latency, random)
+        _setup = setup;
+        var plan = setup.Plan;
+        _rpcs = RpcCatalog.Of(plan.Workload);
+        var random = new SeededRandom(plan.Seed).Fork("messages");
+        _network = new MessageNetwork(Latency.Of(plan), random)
         {
             Sent = LoggerFor(MessageLogKinds.Sent, "send"),
             Received = LoggerFor(MessageLogKinds.Received, "recv"),
         };
         Services.Connect(_network, random.Fork("services"));
-        _nodes = options.Nodes.ToImmutableSortedDictionary(
-            id => id, id => new MaelstromNode(id, options, _network, _launcher, _rpcs, _mistakes), StringComparer.Ordinal);
-        ImmutableArray<Link> links = [.. from a in options.Nodes from b in options.Nodes where a != b select new Link(a, b)];
-        _networkFaults = new NetworkInjector(_network, links, options.Rule);
+        _nodes = plan.Nodes.ToImmutableSortedDictionary(
+            id => id, id => new MaelstromNode(id, setup, _network, _launcher, _rpcs, _mistakes), StringComparer.Ordinal);
+        _networkFaults = new NetworkInjector(
+            _network, KernelNetwork.LinksBetween(plan.Nodes), static (network, faults) => network.Faults = faults);
         _kills = new KillInjector(async (node, cancellation) => await StartNodeAsync((MaelstromNode)node, cancellation));
     }
 
-    public IReadOnlyList<string> Nodes => _options.Nodes;
+    public IReadOnlyList<string> Nodes => _setup.Plan.Nodes;
 
     public ImmutableArray<string> Operations => _rpcs.Operations;
 
@@ -76,9 +80,12 @@ public sealed class MaelstromCluster : ICluster
     {
         if (plan.System == Plan.ReferenceSystem)
             throw new PlanException("the maelstrom world runs programs that speak Maelstrom's protocol: name one with --bin");
-        var command = string.Join(' ', Secrets.Known.Show([MaelstromProgram.Locate(plan.System), .. plan.NodeArguments]));
-        return new PreparedWorld(command, WhyNot, (runDirectory, runId) =>
-            new MaelstromCluster(MaelstromOptions.Of(plan, runDirectory, runId) with { Say = Console.Error.WriteLine }));
+        var isName = Path.GetFileName(plan.System) == plan.System;
+        if (!isName && !File.Exists(plan.System))
+            throw new ClusterException($"program {plan.System} is missing: check --bin");
+        string[] command = [File.Exists(plan.System) ? Path.GetFullPath(plan.System) : plan.System, .. plan.NodeArguments];
+        var shown = string.Join(' ', Secrets.Known.Show(command));
+        return new PreparedWorld(shown, WhyNot, (runDirectory, runId) => new MaelstromCluster(new(plan, command, runDirectory, runId)));
     }
 
     /// <inheritdoc cref="ICluster.WhyUnsupported"/>
@@ -96,10 +103,10 @@ public sealed class MaelstromCluster : ICluster
     /// <inheritdoc/>
     public async Task StartAsync(CancellationToken cancellation)
     {
-        foreach (var sentence in _options.RunRegistry.End())
+        foreach (var sentence in _setup.RunRegistry.End())
             _notices.Enqueue(sentence);
         await Task.WhenAll(_nodes.Values.Select(node => StartNodeAsync(node, cancellation)));
-        if (_options.HasLoad)
+        if (_setup.Plan.RateHz > 0) // A rate of 0 is for programs that do not serve clients yet.
             await AwaitServiceAsync(cancellation);
     }
 
@@ -107,13 +114,13 @@ public sealed class MaelstromCluster : ICluster
         _rpcs.ClientOf(new RpcClient(new MessageClient(_network, _mistakes), _nodes[node], _rpcs, _mistakes));
 
     /// <inheritdoc/>
-    /// <exception cref="KeyNotFoundException">The fault names a node that the cluster does not have.</exception>
+    /// <exception cref="ArgumentException">The fault names a node that the cluster does not have.</exception>
     public Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation) => fault switch
     {
-        Fault.Kill kill => KillInjector.KillAsync(Named(kill.Nodes), cancellation),
-        Fault.Start start => _kills.StartAsync(Named(start.Nodes), cancellation),
-        Fault.Pause pause => PauseInjector.PauseAsync(Named(pause.Nodes), cancellation),
-        Fault.Resume resume => PauseInjector.ResumeAsync(Named(resume.Nodes), cancellation),
+        Fault.Kill kill => KillInjector.KillAsync(_nodes.Named(kill.Nodes), cancellation),
+        Fault.Start start => _kills.StartAsync(_nodes.Named(start.Nodes), cancellation),
+        Fault.Pause pause => PauseInjector.PauseAsync(_nodes.Named(pause.Nodes), cancellation),
+        Fault.Resume resume => PauseInjector.ResumeAsync(_nodes.Named(resume.Nodes), cancellation),
         _ when WhyNot(fault.Kind) is { } why => Task.FromResult(new FaultEffect(false, why)),
         _ => _networkFaults.ApplyAsync(fault, cancellation),
     };
@@ -144,13 +151,13 @@ public sealed class MaelstromCluster : ICluster
         foreach (var node in _nodes.Values)
             node.Dispose();
         _launcher.Dispose();
-        _options.RunRegistry.Unregister(_options.RunId);
+        _setup.RunRegistry.Unregister(_setup.RunId);
     }
 
     private async Task<TimeSpan> StartNodeAsync(MaelstromNode node, CancellationToken cancellation)
     {
         var process = await node.LaunchAsync();
-        _options.RunRegistry.Register(_options.RunId, _nodes.Values.Select(each => each.Identity).OfType<ProcessIdentity>());
+        _setup.RunRegistry.Register(_setup.RunId, _nodes.Values.Select(each => each.Identity).OfType<ProcessIdentity>());
         _watches.Add(WatchAsync(node, process));
         return await node.InitializeAsync(process, cancellation);
     }
@@ -170,11 +177,10 @@ public sealed class MaelstromCluster : ICluster
     {
         var start = Stopwatch.GetTimestamp();
         Completion? last = null;
-        for (var attempt = 0; Stopwatch.GetElapsedTime(start) < _options.ReadyPatience; attempt++)
+        for (var attempt = 0; Stopwatch.GetElapsedTime(start) < _setup.ReadyTimeout; attempt++)
         {
             await using var client = OpenClient(new ProcessId(0), Nodes[attempt % Nodes.Count]);
-            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-            timeout.CancelAfter(AttemptTimeout);
+            using var timeout = cancellation.WithTimeout(AttemptTimeout);
             last = await client.InvokeAsync(_rpcs.Probe, timeout.Token);
             if (last is Completion.Ok)
                 return;
@@ -182,12 +188,23 @@ public sealed class MaelstromCluster : ICluster
         }
 
         throw new ClusterException(
-            $"all nodes are up, but none answered a client's {_rpcs.Probe.F} within {_options.ReadyPatience.TotalSeconds} s: "
+            $"all nodes are up, but none answered a client's {_rpcs.Probe.F} within {_setup.ReadyTimeout.TotalSeconds} s: "
             + string.Join("; ", [(last as Completion.Fail)?.Error ?? (last as Completion.Unknown)?.Error, .. Notices, _nodes.Values.First().Log.Tail]));
     }
 
-    private MaelstromNode[] Named(IReadOnlyList<string> ids) => [.. ids.Select(id => _nodes[id])];
-
     private Action<Message> LoggerFor(string what, string word) =>
-        _options.Logged.Contains(what) ? message => _options.Say($"{word} {message.Line}") : _ => { };
+        _setup.Plan.Logged.Contains(what) ? message => Console.Error.WriteLine($"{word} {message.Line}") : _ => { };
+}
+
+/// <summary>What a <see cref="MaelstromCluster"/> is created from.</summary>
+/// <param name="Command">The program of every node, and its arguments. As with Maelstrom, it starts in the harness's directory.</param>
+/// <param name="RunDirectory">Each node gets <c>nodes/ID/data</c> and <c>nodes/ID/node.log</c> here.</param>
+internal sealed record MaelstromSetup(Plan Plan, IReadOnlyList<string> Command, string RunDirectory, string RunId)
+{
+    /// <summary>The time limit for a node to answer <c>init</c>, and for the cluster to serve a client.</summary>
+    public TimeSpan ReadyTimeout { get; init; } = TimeSpan.FromSeconds(15);
+
+    public Action<int, Signal> Signal { get; init; } = static (pid, signal) => signal.SendTo(Signals.GroupOf(pid));
+
+    public RunRegistry RunRegistry { get; init; } = RunRegistry.OfThisMachine;
 }

@@ -1,11 +1,11 @@
-using System.ComponentModel;
 using System.Diagnostics;
+using System.Net;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using RaftTorture.Linux.Processes;
+using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
@@ -24,36 +24,37 @@ internal sealed class MaelstromNode : INode, IDisposable
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
-    private readonly MaelstromOptions _options;
+    private readonly MaelstromSetup _setup;
     private readonly MessageNetwork _network;
     private readonly ProcessLauncher _launcher;
     private readonly MessageClient _harness;
     private readonly IRpcs _rpcs;
     private readonly ProtocolMistakes _mistakes;
-    private readonly string _dataDirectory;
-    private OutputLines? _output;
+    private LineSplitter? _output;
     private NodeProcess? _process;
     private long _messages;
 
     public MaelstromNode(
-        string id, MaelstromOptions options, MessageNetwork network, ProcessLauncher launcher, IRpcs rpcs, ProtocolMistakes mistakes)
+        string id, MaelstromSetup setup, MessageNetwork network, ProcessLauncher launcher, IRpcs rpcs, ProtocolMistakes mistakes)
     {
-        (Id, _options, _network, _launcher, _rpcs, _mistakes) = (id, options, network, launcher, rpcs, mistakes);
-        var directory = Path.Combine(options.RunDirectory, "nodes", id);
-        _dataDirectory = Directory.CreateDirectory(Path.Combine(directory, "data")).FullName;
+        (_setup, _network, _launcher, _rpcs, _mistakes) = (setup, network, launcher, rpcs, mistakes);
+        var directory = Path.Combine(setup.RunDirectory, "nodes", id);
+        Endpoint = new(id, IPAddress.None, Directory.CreateDirectory(Path.Combine(directory, "data")).FullName);
         Log = new NodeLog(Path.Combine(directory, "node.log"))
         {
             Echo = line =>
             {
                 Logged?.Invoke(id, line);
-                if (options.Logged.Contains(MessageLogKinds.Errors))
-                    options.Say($"{id}: {line}");
+                if (setup.Plan.Logged.Contains(MessageLogKinds.Errors))
+                    Console.Error.WriteLine($"{id}: {line}");
             },
         };
         _harness = new MessageClient(network, mistakes);
     }
 
-    public string Id { get; }
+    public NodeEndpoint Endpoint { get; }
+
+    public string Id => Endpoint.Node;
 
     /// <inheritdoc cref="WorldNode.Logged"/>
     public Action<string, string>? Logged { get; set; }
@@ -61,8 +62,6 @@ internal sealed class MaelstromNode : INode, IDisposable
     public INodeProcess? Process => _process;
 
     public ProcessIdentity? Identity => _process?.Identity;
-
-    public bool IsRunning => _process is { IsAlive: true, IsPaused: false };
 
     public NodeLog Log { get; }
 
@@ -85,12 +84,12 @@ internal sealed class MaelstromNode : INode, IDisposable
     public async Task<NodeProcess> LaunchAsync()
     {
         string[] tie = OperatingSystem.IsLinux() ? ["setsid", "setpriv", "--pdeathsig", "KILL"] : [];
-        string[] command = [.. tie, _options.Program, .. _options.Arguments];
-        var running = await _launcher.StartAsync(Id, command, [new(DataVariable, _dataDirectory)]);
+        string[] command = [.. tie, .. _setup.Command];
+        var running = await _launcher.StartAsync(Id, command, [new(DataVariable, Endpoint.DataDirectory)]);
         var mailbox = new Mailbox();
         _network.Connect(Id, mailbox.Put);
         _ = FeedAsync(mailbox, running.StandardInput);
-        var process = _process = new NodeProcess(running, Log, ListenAsync);
+        var process = _process = new NodeProcess(running, Log, Endpoint.DataDirectory, ListenAsync);
         _ = process.Ended.ContinueWith(_ => mailbox.Close(), TaskScheduler.Default);
         return process;
     }
@@ -102,11 +101,11 @@ internal sealed class MaelstromNode : INode, IDisposable
     public async Task<TimeSpan> InitializeAsync(NodeProcess process, CancellationToken cancellation)
     {
         var start = Stopwatch.GetTimestamp();
-        var all = new JsonArray([.. _options.Nodes.Select(node => JsonValue.Create(node))]);
+        var all = new JsonArray([.. _setup.Plan.Nodes.Select(node => JsonValue.Create(node))]);
         var init = await AskAsync(process, new JsonObject { ["type"] = "init", ["node_id"] = Id, ["node_ids"] = all }, cancellation);
         if ($"{init["type"]}" != "init_ok")
             throw new ClusterException($"node {Id} answered init with {init.ToJsonString()}; {Hints}");
-        if (_rpcs.SetUp(_options.Nodes, _options.Topology) is { } setUp)
+        if (_rpcs.SetUp(_setup.Plan.Nodes, _setup.Plan.Topology ?? Topology.Grid) is { } setUp)
             await AskAsync(process, setUp, cancellation);
         process.HasServed = true;
         return Stopwatch.GetElapsedTime(start);
@@ -119,10 +118,10 @@ internal sealed class MaelstromNode : INode, IDisposable
             return false;
         var before = Interlocked.Read(ref _messages);
         _harness.Tell(Id, _rpcs.Of(_rpcs.Probe).Request);
-        var start = Stopwatch.GetTimestamp();
-        while (Interlocked.Read(ref _messages) == before && process.IsAlive && Stopwatch.GetElapsedTime(start) < MessageTimeout)
-            await Task.Delay(PollInterval, cancellation);
-        return Interlocked.Read(ref _messages) != before;
+        await Waits.UntilAsync(() => HasSent() || !process.IsAlive, MessageTimeout, PollInterval, cancellation);
+        return HasSent();
+
+        bool HasSent() => Interlocked.Read(ref _messages) != before;
     }
 
     public Task SendAsync(Signal signal, CancellationToken cancellation)
@@ -131,7 +130,7 @@ internal sealed class MaelstromNode : INode, IDisposable
             return Task.CompletedTask;
         process.IsEndExpected |= signal == Signal.Kill;
         process.IsPaused = signal == Signal.Stop;
-        _options.Signal(process.Pid, signal);
+        _setup.Signal(process.Pid, signal);
         return Task.CompletedTask;
     }
 
@@ -140,7 +139,7 @@ internal sealed class MaelstromNode : INode, IDisposable
 
     /// <summary>Measures the node's current resource usage; null if it is down.</summary>
     public ResourceSample? Sample(long nowNs) =>
-        _process is { IsAlive: true } process ? new MeasureUsage(process.Pid, _dataDirectory).Measure().ToSample(nowNs, Id) : null;
+        _process is { IsAlive: true } process ? new MeasureUsage(process.Pid, Endpoint.DataDirectory).Measure().ToSample(nowNs, Id) : null;
 
     /// <summary>Kills the current process, paused or not, and waits for it to exit.</summary>
     public async Task EndAsync()
@@ -165,8 +164,7 @@ internal sealed class MaelstromNode : INode, IDisposable
 
     private async Task<JsonObject> AskAsync(NodeProcess process, JsonObject request, CancellationToken cancellation)
     {
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        timeout.CancelAfter(_options.ReadyPatience);
+        using var timeout = cancellation.WithTimeout(_setup.ReadyTimeout);
         var type = $"{request["type"]}";
         var answer = _harness.AskAsync(Id, request, timeout.Token);
         await Task.WhenAny(answer, process.Ended);
@@ -175,7 +173,7 @@ internal sealed class MaelstromNode : INode, IDisposable
         await timeout.CancelAsync();
         cancellation.ThrowIfCancellationRequested();
         throw new ClusterException(process.IsAlive
-            ? $"node {Id} did not answer {type} within {_options.ReadyPatience.TotalSeconds} s; {Hints}"
+            ? $"node {Id} did not answer {type} within {_setup.ReadyTimeout.TotalSeconds} s; {Hints}"
             : $"node {Id} ended with code {await process.Ended} before it answered {type}; {Hints}");
     }
 
@@ -199,15 +197,8 @@ internal sealed class MaelstromNode : INode, IDisposable
         }
     }
 
-    private async Task ListenAsync(StreamReader output)
-    {
-        var lines = _output = new OutputLines(output);
-        while (await lines.NextAsync() is { } line)
-        {
-            Accept(line);
-            Interlocked.Increment(ref _messages);
-        }
-    }
+    /// <remarks>The splitter is not disposed, because a last line without a line feed is not a message.</remarks>
+    private Task ListenAsync(StreamReader output) => output.BaseStream.CopyToAsync(_output = new(Accept, BoundedLineReader.MaxDataBytes));
 
     /// <summary>
     /// Sends a line of the program's output as a message. It may name another sender, such as a client whose request the node forwards.
@@ -217,7 +208,9 @@ internal sealed class MaelstromNode : INode, IDisposable
     /// </remarks>
     private void Accept(string line)
     {
-        if (Message.Parse(line) is not { } message || !_network.Knows(message.Src) || (message.Type == "init" && message.Src != Id))
+        Interlocked.Increment(ref _messages);
+        var message = Message.Parse(line.TrimStart('\uFEFF')); // A program may begin its output with a byte-order mark.
+        if (message is null || !_network.Knows(message.Src) || (message.Type == "init" && message.Src != Id))
         {
             _mistakes.Add(Id, Mistake.NoMessage, $"printed a line that is not a message from {Id}: {ProtocolMistakes.Quoted(line)}");
             Log.Write($"-- not a message from {Id}: {line[..Math.Min(line.Length, BoundedLineReader.MaxLogBytes)]}");

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using RaftTorture.Linux.LinkProbes;
+using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Worlds.Network;
@@ -103,9 +104,8 @@ internal sealed class MessageProbes(MessageNetwork network)
                 await Task.Delay(TimeSpan.FromMilliseconds(train.GapMs), cancellation);
         }
 
-        var start = Stopwatch.GetTimestamp();
-        while (!AreEnough(tallies, Math.Min(train.Enough, train.Count)) && Stopwatch.GetElapsedTime(start).TotalMilliseconds < train.PatienceMs)
-            await Task.Delay(PollInterval, cancellation);
+        var enough = Math.Min(train.Enough, train.Count);
+        await Waits.UntilAsync(() => AreEnough(tallies, enough), TimeSpan.FromMilliseconds(train.PatienceMs), PollInterval, cancellation);
         return new ProbeReport([.. tallies.Select(Seen)], []);
     }
 

@@ -8,14 +8,13 @@ namespace RaftTorture.Worlds.Netns;
 /// <remarks>The mount is visible to both, so it stays when the node restarts, until it is released.</remarks>
 /// <param name="directory">The node's directory. The file system is mounted at <c>disk/</c> and has the data in <c>disk/data</c>.</param>
 /// <param name="sizeMib">The image is sparse: it takes only the space that is written.</param>
-internal sealed class NetnsDisk(IKernel kernel, string directory, int sizeMib = SystemFactory.DefaultDiskSizeMib) : INodeDisk
+/// <param name="hasExt4Defaults">See <see cref="MountDisk.HasDefaultOptions"/>.</param>
+internal sealed class NetnsDisk(
+    IKernel kernel, string directory, int sizeMib = SystemFactory.DefaultDiskSizeMib, bool hasExt4Defaults = false) : INodeDisk
 {
-    private LoopDisk? _disk;
+    private string? _device;
 
     public bool IsOwnFilesystem => true;
-
-    /// <inheritdoc cref="MountDisk.HasDefaultOptions"/>
-    public bool HasExt4Defaults { get; init; }
 
     public string DataDirectory => DataIn(directory);
 
@@ -30,13 +29,13 @@ internal sealed class NetnsDisk(IKernel kernel, string directory, int sizeMib = 
     {
         await kernel.AskAsync(new MakeDirectory(directory), cancellation);
         var image = Path.Combine(directory, $"{ClearAbandonedDisks.ImageMark}.img");
-        _disk = await kernel.AskAsync(new MakeLoopDisk(image, (long)sizeMib << 20), cancellation);
+        _device = await kernel.AskAsync(new MakeLoopDisk(image, (long)sizeMib << 20), cancellation);
         await kernel.AskAsync(new MarkDisk(await OpenAsync(cancellation)), cancellation);
     }
 
     public async Task<string> OpenAsync(CancellationToken cancellation)
     {
-        var mount = new MountDisk(Disk.Device, MountPoint, Disk.Filesystem) { HasDefaultOptions = HasExt4Defaults };
+        var mount = new MountDisk(Device, MountPoint) { HasDefaultOptions = hasExt4Defaults };
         await kernel.AskAsync(mount, cancellation);
         await kernel.AskAsync(new MakeDirectory(DataDirectory), cancellation);
         return DataDirectory;
@@ -48,18 +47,18 @@ internal sealed class NetnsDisk(IKernel kernel, string directory, int sizeMib = 
     public async Task WipeAsync(CancellationToken cancellation)
     {
         await ReleaseAsync(cancellation);
-        await kernel.AskAsync(new FormatDisk(Disk.Device, Disk.Filesystem), cancellation);
+        await kernel.AskAsync(new FormatDisk(Device), cancellation);
         await kernel.AskAsync(new MarkDisk(await OpenAsync(cancellation)), cancellation);
     }
 
     /// <summary>Copies the data to a permanent directory, so that users can inspect them after the run. The node must be stopped.</summary>
     public async Task LeaveDataAsync(string target, CancellationToken cancellation)
     {
-        if (_disk is not null)
+        if (_device is not null)
             await kernel.AskAsync(new CopyFiles(await OpenAsync(cancellation), target), cancellation);
     }
 
-    private LoopDisk Disk => _disk ?? throw new InvalidOperationException("the disk was not made yet");
+    private string Device => _device ?? throw new InvalidOperationException("the disk was not made yet");
 }
 
 /// <summary>Node data in a plain directory. There is nothing to mount, and it cannot lose power separately.</summary>

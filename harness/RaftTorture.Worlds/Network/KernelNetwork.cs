@@ -6,6 +6,7 @@ using RaftTorture.Linux.LinkProbes;
 using RaftTorture.Linux.Packets;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Network;
 
@@ -13,12 +14,9 @@ namespace RaftTorture.Worlds.Network;
 /// <param name="peerPort">The port on which nodes accept requests of their peers.</param>
 /// <param name="seed">Seed for packet faults.</param>
 /// <param name="latency">The latency of every link. Faults add to it.</param>
-internal sealed class KernelNetwork(IKernel kernel, IReadOnlyDictionary<string, IWorldNode> nodes, int peerPort, long seed, LinkLatency latency = default)
+internal sealed class KernelNetwork(IKernel kernel, IReadOnlyDictionary<string, INode> nodes, int peerPort, long seed, LinkLatency latency = default)
 {
-    public ImmutableArray<Link> Links { get; } =
-    [
-        .. from a in nodes.Keys.Order(StringComparer.Ordinal) from b in nodes.Keys.Order(StringComparer.Ordinal) where a != b select new Link(a, b),
-    ];
+    public ImmutableArray<Link> Links { get; } = LinksBetween([.. nodes.Keys.Order(StringComparer.Ordinal)]);
 
     public Fault.Partition? Partition { get; private set; }
 
@@ -29,6 +27,9 @@ internal sealed class KernelNetwork(IKernel kernel, IReadOnlyDictionary<string, 
 
     /// <summary>The packet fault combined with the latency of the links. Null if there is neither.</summary>
     public Fault.Packet? Conditions => Packet is null && latency.DelayMs == 0 ? null : WithLatency(Packet ?? new Fault.Packet(Links, 0, 0));
+
+    public static ImmutableArray<Link> LinksBetween(IReadOnlyList<string> nodes) =>
+        [.. from a in nodes from b in nodes where a != b select new Link(a, b)];
 
     public Fault.Packet WithLatency(Fault.Packet packet) => packet with { DelayMs = packet.DelayMs + latency.DelayMs, JitterMs = packet.JitterMs + latency.JitterMs };
 

@@ -1,5 +1,7 @@
 using RaftTorture.Kv.Api;
+using RaftTorture.Linux;
 using RaftTorture.Linux.Processes;
+using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 
 namespace RaftTorture.Worlds.Nodes;
@@ -9,11 +11,16 @@ internal interface INode
 {
     string Id { get; }
 
+    NodeEndpoint Endpoint { get; }
+
     /// <summary>The latest process or container of the node; null before the first start.</summary>
     INodeProcess? Process { get; }
 
     /// <summary>Whether the node is running and the harness has not paused it.</summary>
-    bool IsRunning { get; }
+    bool IsRunning => Process is { IsAlive: true, IsPaused: false };
+
+    /// <summary>Whether its last start was of the second version, in clusters with two.</summary>
+    bool RunsOtherVersion => false;
 
     INodeApi Api { get; }
 
@@ -32,6 +39,11 @@ internal interface INode
 
     /// <summary>Whether the kernel reports the process as stopped; null if that is unknown.</summary>
     Task<bool?> IsStoppedAsync(CancellationToken cancellation);
+
+    /// <summary>Lets its current process exit, because it is being removed. A panic or an abort is still a finding.</summary>
+    void AllowCleanExit()
+    {
+    }
 }
 
 /// <summary>One run of a node from start to end, as a process or a container.</summary>
@@ -62,7 +74,40 @@ internal interface INodeProcess
     /// <summary>Whether the harness has paused it.</summary>
     bool IsPaused { get; set; }
 
+    /// <summary>Whether it runs, and has not been ready yet.</summary>
+    bool IsStarting => IsAlive && !HasServed && !IsPaused;
+
     /// <summary>Called before the stop signal is sent. Until the timeout, a server may outlive the script that started it.</summary>
     /// <remarks>A container needs nothing, because it ends with its first process.</remarks>
     Task BeginShutdownAsync(TimeSpan timeout, CancellationToken cancellation) => Task.CompletedTask;
+
+    /// <summary>The path of its network namespace on its machine, as <c>nsenter --net=</c> takes it.</summary>
+    string NetworkNamespace => "/proc/self/ns/net";
+
+    /// <summary>The path of its data directory on that machine. Valid while the node runs.</summary>
+    string DataPath { get; }
+
+    /// <summary>
+    /// Whether the kernel killed it because it was out of memory. Known once it has exited; null if only its control group can tell.
+    /// </summary>
+    bool? RanOutOfMemory => null;
+
+    /// <summary>The id of its container's image; null if it has none.</summary>
+    string? ImageId => null;
+
+    /// <summary>The stop signal and the timeout that its container names; null if it has no container.</summary>
+    OperationSettings? StopSettings => null;
+
+    /// <summary>Whether the node sees itself under the same process id. It does not in a container.</summary>
+    bool IsPidItsOwn => true;
+
+    /// <summary>The process id that is passed to the commands of user-defined faults.</summary>
+    int PidForUsers => Pid;
+
+    /// <summary>Returns zeros unless the process is a child of the harness on Linux.</summary>
+    ProcessorTime ReadProcessorTime() => default;
+
+    /// <summary>Sets <see cref="ServerPid"/>. Called when the node has become ready.</summary>
+    /// <param name="port">A port on which the server listens.</param>
+    Task FindServerAsync(IKernel kernel, int port, CancellationToken cancellation) => Task.CompletedTask;
 }

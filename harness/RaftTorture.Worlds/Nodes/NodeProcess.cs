@@ -5,7 +5,7 @@ using RaftTorture.Scenarios.Faults;
 namespace RaftTorture.Worlds.Nodes;
 
 /// <summary>One run of a node as a process.</summary>
-internal class NodeProcess : INodeProcess
+internal sealed class NodeProcess : INodeProcess
 {
     /// <summary>How long the children of a node that has failed may go on writing to its log.</summary>
     private static readonly TimeSpan LastOutputTimeout = TimeSpan.FromMilliseconds(500);
@@ -15,15 +15,22 @@ internal class NodeProcess : INodeProcess
 
     /// <param name="process">A started process with all three standard streams redirected.</param>
     /// <param name="listenAsync">Reads its standard output instead of the log; null to log it.</param>
-    public NodeProcess(Process process, NodeLog log, Func<StreamReader, Task>? listenAsync = null)
+    public NodeProcess(Process process, NodeLog log, string dataPath, Func<StreamReader, Task>? listenAsync = null)
     {
         _process = process;
+        DataPath = dataPath;
         Pid = process.Id;
         Identity = ProcessIdentity.Of(Pid);
         Ended = EndAsync(log, listenAsync ?? log.CopyAsync);
     }
 
     public int Pid { get; }
+
+    public string DataPath { get; }
+
+    public string NetworkNamespace { get; init; } = "/proc/self/ns/net";
+
+    public bool IsPidItsOwn { get; init; } = true;
 
     /// <summary>Its identity for the run registry; null if it exited immediately.</summary>
     public ProcessIdentity? Identity { get; }
@@ -48,10 +55,26 @@ internal class NodeProcess : INodeProcess
     /// </summary>
     public bool IsSurprise(int code) => (HasServed || NodeExit.IsCrash(code)) && (!IsEndExpected || code != KilledCode);
 
+    public ProcessorTime ReadProcessorTime() => OperatingSystem.IsLinux() ? ProcessorTime.Read(Pid) : default;
+
     public Task BeginShutdownAsync(TimeSpan timeout, CancellationToken cancellation)
     {
         _descendantsEnded = ShutdownWatch.EndDescendantsAsync(Pid, timeout, cancellation);
         return Task.CompletedTask;
+    }
+
+    /// <summary>Awaits a step of the launch. If that fails, the process is killed, because the caller never gets its handle.</summary>
+    public async Task KillIfFailsAsync(Task step)
+    {
+        try
+        {
+            await step;
+        }
+        catch
+        {
+            Signal.Kill.SendTo(Pid);
+            throw;
+        }
     }
 
     private async Task<int> EndAsync(NodeLog log, Func<StreamReader, Task> listenAsync)
@@ -70,16 +93,4 @@ internal class NodeProcess : INodeProcess
         _process.Dispose();
         return code;
     }
-}
-
-/// <summary>A node process with its own network namespace or address.</summary>
-internal sealed class WorldProcess(Process process, NodeLog log, string networkNamespace, string dataPath) : NodeProcess(process, log), IWorldProcess
-{
-    public string NetworkNamespace => networkNamespace;
-
-    public string DataPath => dataPath;
-
-    public bool IsPidItsOwn { get; init; } = true;
-
-    public ProcessorTime ReadProcessorTime() => OperatingSystem.IsLinux() ? ProcessorTime.Read(Pid) : default;
 }

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Globalization;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Points;
-using RaftTorture.Linux.Processes;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Points;
 using RaftTorture.Scenarios.Plans;
@@ -15,32 +14,20 @@ namespace RaftTorture.Worlds.Nodes;
 /// <param name="WatchesWrites">Whether writes and messages are points too.</param>
 /// <param name="WatchesFlushes">Whether the plan may inject a fault at an fsync. If not, writes need not be held to see whether they are
 /// durable.</param>
-internal sealed record SeccompLaunch(int PeerPort, bool WatchesWrites, bool WatchesFlushes = true)
+internal sealed record SeccompLaunch(int PeerPort, bool WatchesWrites, bool WatchesFlushes)
 {
-    /// <summary>Returns the settings for a plan; null if it has no faults at system calls, so that nodes start without a filter.</summary>
-    public static SeccompLaunch? Of(Plan plan, int peerPort) => NemesisCatalog.Kinds(plan).Contains(FaultKind.Point)
-        ? new SeccompLaunch(peerPort, PlannedStrikes.NeedsWrites(plan), MayStrikeFlush(plan))
+    /// <summary>Returns null for a cluster without faults at system calls, so that nodes start without a filter.</summary>
+    public static SeccompLaunch? Of(ClusterSetup setup) => setup.Abilities.HasAny(FaultKind.Point)
+        ? new SeccompLaunch(setup.System.PeerPort, PlannedStrikes.NeedsWrites(setup.Plan), MayStrikeFlush(setup.Plan))
         : null;
 
     public string[] Command(IReadOnlyList<string> command) => WatchedProgram.Command(command, WatchesWrites, WatchesFlushes);
 
-    /// <summary>
-    /// Begins to watch a started process, which lets it run. If that fails, the process is killed, because the caller never gets its
-    /// handle.
-    /// </summary>
+    /// <summary>Begins to watch a started process, which lets it run.</summary>
     /// <exception cref="KernelException">Its system calls cannot be watched.</exception>
-    public async Task AttachAsync(IKernel kernel, NodeEndpoint node, int pid, CancellationToken cancellation)
-    {
-        try
-        {
-            await kernel.AskAsync(new WatchPoints(pid, node.DataDirectory, PortsOf(node), WatchesWrites), cancellation);
-        }
-        catch
-        {
-            Signal.Kill.SendTo(pid);
-            throw;
-        }
-    }
+    public Task AttachAsync(IKernel kernel, NodeEndpoint node, NodeProcess process, CancellationToken cancellation) =>
+        process.KillIfFailsAsync(
+            kernel.AskAsync(new WatchPoints(process.Pid, node.DataDirectory, PortsOf(node), WatchesWrites), cancellation));
 
     private static bool MayStrikeFlush(Plan plan) =>
         plan.Nemesis.Contains("point")

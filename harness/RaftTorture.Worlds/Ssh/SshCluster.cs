@@ -186,8 +186,8 @@ internal sealed class SshCluster : IKernel
             return Ability.Missing(
                 $"host {sender.Name} does not send to {peer} from {AddressOf(sender)}",
                 "name the hosts by the addresses between them");
-        var links = from a in Hosts from b in Hosts where a != b select new Link(a.Name, b.Name);
-        var seen = await AskAsync(new ProbeLinks([], [.. links], ProbeLimits.Seek(null)), cancellation);
+        var links = KernelNetwork.LinksBetween([.. Hosts.Select(host => host.Name)]);
+        var seen = await AskAsync(new ProbeLinks([], links, ProbeLimits.Seek(null)), cancellation);
         return PartitionObservation.IsOpen(seen)
             ? null
             : Ability.Missing($"probes do not pass between the hosts ({PartitionObservation.Words(seen)})", "allow UDP between them");

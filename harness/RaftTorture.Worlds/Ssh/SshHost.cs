@@ -3,6 +3,7 @@ using System.Text;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Agent;
 using RaftTorture.Linux.Hosts;
+using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Plans;
 
@@ -55,8 +56,7 @@ internal sealed class SshHost : IKernel
     {
         var ssh = SshCommand.Start(plan, survey.Name, ScriptFor(archive));
         var errors = ssh.StandardError.ReadToEndAsync(CancellationToken.None);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(TimeSpan.FromSeconds(UploadSeconds));
+        using var limit = cancellation.WithTimeout(TimeSpan.FromSeconds(UploadSeconds));
         try
         {
             var (from, to) = (ssh.StandardOutput.BaseStream, ssh.StandardInput.BaseStream);

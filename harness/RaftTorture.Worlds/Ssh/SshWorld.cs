@@ -18,11 +18,8 @@ namespace RaftTorture.Worlds.Ssh;
 
 /// <summary>The <c>ssh</c> world: each node is a process on a machine of its own, started by the agent there.</summary>
 /// <param name="cluster">The hosts. They are disposed with this world.</param>
-/// <param name="runDirectory">Receives each node's data at the end, in <c>nodes/ID/data</c>.</param>
-internal sealed class SshWorld(SshCluster cluster, WorldAbilities abilities, string runDirectory) : IWorld
+internal sealed class SshWorld(SshCluster cluster, ClusterSetup setup) : IWorld
 {
-    public int DiskSizeMib { get; init; } = SystemFactory.DefaultDiskSizeMib;
-
     private readonly ConcurrentQueue<string> _notices = new();
     private readonly ConcurrentDictionary<string, INodeDisk> _disks = [];
     private readonly CancellationTokenSource _lost = new();
@@ -60,14 +57,8 @@ internal sealed class SshWorld(SshCluster cluster, WorldAbilities abilities, str
                 isTokenInEnvironment: true);
             var abilities =
                 await WorldAbilities.ProbeAsync(plan, factory, cluster, cancellation, whyNoFaketime: "which is not copied to the hosts");
-            var owner = new ClusterOwner(cluster);
-            return PreparedWorld.For(plan, factory, abilities, (_, directory, _) => new SshWorld(owner.Take(), abilities, directory)
-            {
-                DiskSizeMib = factory.DiskSizeMib,
-            }) with
-            {
-                Owned = owner,
-            };
+            return PreparedWorld.For(
+                plan, factory, abilities, setup => new SshWorld(cluster, setup), () => cluster.DisposeAsync().AsTask());
         }
         catch
         {
@@ -82,7 +73,7 @@ internal sealed class SshWorld(SshCluster cluster, WorldAbilities abilities, str
         Endpoints = await Task.WhenAll(cluster.Hosts.Select(host => PrepareAsync(host, cancellation)));
     }
 
-    public async Task<IWorldProcess> LaunchAsync(
+    public async Task<INodeProcess> LaunchAsync(
         NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation)
     {
         if (launch.SharedDirectory is not null)
@@ -94,7 +85,7 @@ internal sealed class SshWorld(SshCluster cluster, WorldAbilities abilities, str
             var start =
                 new StartNode([.. launch.InstalledProgram, .. launch.Arguments], launch.Environment, launch.Directory ?? host.Directory);
             var pid = await host.AskAsync(start with { HasEmptyInput = launch.HasEmptyInput }, cancellation);
-            if (abilities.HasAny(FaultKind.Memory))
+            if (setup.Abilities.HasAny(FaultKind.Memory))
                 await JoinMemoryGroupAsync(host, pid, cancellation);
             return new HostProcess(host, pid, node.DataDirectory, log);
         }
@@ -105,9 +96,6 @@ internal sealed class SshWorld(SshCluster cluster, WorldAbilities abilities, str
     }
 
     public INodeDisk DiskOf(NodeEndpoint node) => _disks[node.Node];
-
-    public async Task<long?> LimitMemoryAsync(IWorldProcess process, long? bytes, CancellationToken cancellation) =>
-        (await ((HostProcess)process).Host.AskAsync(new LimitMemory(process.Pid, bytes), cancellation)).LimitBytes;
 
     public async Task<string?> WhyLostAsync()
     {
@@ -132,9 +120,9 @@ internal sealed class SshWorld(SshCluster cluster, WorldAbilities abilities, str
     {
         foreach (var sentence in await SshCluster.SweepAsync(host, cancellation))
             _notices.Enqueue(sentence);
-        var (files, own) = ($"{host.Directory}/{NodeFiles.Place}", new NetnsDisk(host, host.Directory, DiskSizeMib));
+        var (files, own) = ($"{host.Directory}/{NodeFiles.Place}", new NetnsDisk(host, host.Directory, setup.Factory.DiskSizeMib));
         await host.AskAsync(new MakeDirectory(files), cancellation);
-        var hasOwnDisk = abilities.HasAny(FaultKind.Power, FaultKind.Disk);
+        var hasOwnDisk = setup.Abilities.HasAny(FaultKind.Power, FaultKind.Disk);
         if (hasOwnDisk)
             await own.MakeAsync(cancellation);
         var disk = _disks[host.Name] = hasOwnDisk ? own : new HostDirectory(host, $"{host.Directory}/data");
@@ -161,7 +149,7 @@ internal sealed class SshWorld(SshCluster cluster, WorldAbilities abilities, str
     {
         try
         {
-            var (archive, target) = ($"{host.Directory}/data.tar.gz", Path.Combine(runDirectory, "nodes", host.Name, "data"));
+            var (archive, target) = ($"{host.Directory}/data.tar.gz", setup.DataOf(host.Name));
             await host.AskAsync(new PackFiles(await _disks[host.Name].OpenAsync(CancellationToken.None), archive), CancellationToken.None);
             Directory.CreateDirectory(target);
             await using var copy = File.Create($"{target}.tar.gz", bufferSize: 1 << 16, FileOptions.DeleteOnClose);
@@ -176,24 +164,10 @@ internal sealed class SshWorld(SshCluster cluster, WorldAbilities abilities, str
             _notices.Enqueue($"the data of node {host.Name} could not be copied: {lost.Message}");
         }
     }
-
-    /// <summary>Ends the agents, unless a world has taken them over.</summary>
-    private sealed class ClusterOwner(SshCluster cluster) : IAsyncDisposable
-    {
-        private bool _isTaken;
-
-        public SshCluster Take()
-        {
-            _isTaken = true;
-            return cluster;
-        }
-
-        public ValueTask DisposeAsync() => _isTaken ? ValueTask.CompletedTask : cluster.DisposeAsync();
-    }
 }
 
 /// <summary>One run of a node on a host. Its output arrives while it runs, so it is not lost with the host.</summary>
-internal sealed class HostProcess : IWorldProcess
+internal sealed class HostProcess : INodeProcess
 {
     /// <summary>The exit code if the host has disappeared. It does not count as a crash.</summary>
     private const int UnknownCode = -1;
@@ -204,7 +178,7 @@ internal sealed class HostProcess : IWorldProcess
         Ended = FollowAsync(log);
     }
 
-    public SshHost Host { get; }
+    private SshHost Host { get; }
 
     /// <summary>The process id in the PID namespace of the agent.</summary>
     public int Pid { get; }
@@ -215,8 +189,6 @@ internal sealed class HostProcess : IWorldProcess
     public int PidForUsers => int.MaxValue;
 
     public string DataPath { get; }
-
-    public string NetworkNamespace => SshCluster.OwnNetwork;
 
     public Task<int> Ended { get; }
 

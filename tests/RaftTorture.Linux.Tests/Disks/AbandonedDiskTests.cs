@@ -77,10 +77,11 @@ public sealed class AbandonedDiskTests
     [Test]
     public async Task A_disk_that_was_released_but_is_still_mounted_is_not_reported_as_abandoned()
     {
+        await using var maker = new OwnKernel();
         await using var kernel = new OwnKernel();
-        var disk = await kernel.AskAsync(new MakeLoopDisk(Path.Combine(_directory.Path, "image"), 16L << 20), default);
-        await kernel.AskAsync(new MountDisk(disk.Device, Path.Combine(_directory.Path, "disk")), default);
-        await kernel.AskAsync(new ReleaseLoopDisk(disk.Device), default);
+        var disk = await maker.AskAsync(new MakeLoopDisk(Path.Combine(_directory.Path, "image"), 16L << 20), default);
+        await kernel.AskAsync(new MountDisk(disk, Path.Combine(_directory.Path, "disk")), default);
+        await maker.DisposeAsync();
 
         Assert.That(await ClearAsync(), Is.Zero);
     }
@@ -92,7 +93,7 @@ public sealed class AbandonedDiskTests
             await using var kernel = new OwnKernel();
             var place = Path.Combine(_directory.Path, $"{maker}-{round}");
             var disk = await kernel.AskAsync(new MakeLoopDisk($"{place}.img", 16L << 20), default);
-            await kernel.AskAsync(new MountDisk(disk.Device, place), default);
+            await kernel.AskAsync(new MountDisk(disk, place), default);
         }
     }
 

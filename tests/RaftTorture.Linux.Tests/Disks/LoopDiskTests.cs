@@ -25,7 +25,7 @@ public sealed class LoopDiskTests
     public async Task Nothing_is_left_of_a_disk_whose_kernel_is_disposed()
     {
         var disk = await LoopDiskOfTest.MakeAsync();
-        var device = disk.Disk.Device;
+        var device = disk.Device;
         Assert.That(IsAttached(device), Is.True);
         Assert.That(File.Exists(disk.Image), Is.False, "the image needs no name");
         await disk.DisposeAsync();
@@ -33,11 +33,10 @@ public sealed class LoopDiskTests
         Assert.That(await File.ReadAllTextAsync("/proc/self/mounts"), Does.Not.Contain(disk.Mount));
     }
 
-    [TestCase("ext4")]
-    [TestCase("xfs")]
-    public async Task A_filesystem_that_is_shut_down_keeps_only_what_was_fsynced(string filesystem)
+    [Test]
+    public async Task A_filesystem_that_is_shut_down_keeps_only_what_was_fsynced()
     {
-        await using var disk = await LoopDiskOfTest.MakeAsync(filesystem);
+        await using var disk = await LoopDiskOfTest.MakeAsync();
         disk.WriteDurably("flushed", [1, 2, 3]);
         await File.WriteAllBytesAsync(disk.PathOf("unflushed"), [4, 5, 6]);
         await disk.Kernel.AskAsync(new ShutDownFilesystem(disk.Mount), default);
@@ -76,7 +75,7 @@ public sealed class LoopDiskTests
         await using var disk = await LoopDiskOfTest.MakeAsync();
         disk.WriteDurably("old", [1]);
         await disk.UnmountAsync();
-        await disk.Kernel.AskAsync(new FormatDisk(disk.Disk.Device), default);
+        await disk.Kernel.AskAsync(new FormatDisk(disk.Device), default);
         await disk.MountAsync();
         Assert.That(File.Exists(disk.PathOf("old")), Is.False);
     }
@@ -85,7 +84,7 @@ public sealed class LoopDiskTests
     public async Task Formatting_waits_until_the_old_file_system_has_released_the_disk()
     {
         await using var disk = await LoopDiskOfTest.MakeAsync();
-        var formatted = disk.Kernel.AskAsync(new FormatDisk(disk.Disk.Device), default);
+        var formatted = disk.Kernel.AskAsync(new FormatDisk(disk.Device), default);
         await Task.WhenAny(formatted, Task.Delay(300));
         Assert.That(formatted.IsCompleted, Is.False);
         await disk.UnmountAsync();

@@ -60,7 +60,7 @@ public sealed class RemovalEvidenceTests
     public async Task A_join_that_is_not_confirmed_says_what_is_missing()
     {
         var nodes = Three.ToDictionary(id => id, INode (id) => new ScriptedNode(id, () => (Two, 5), () => { }));
-        var injector = new MembershipInjector(nodes, new MembershipBehavior(IsForGood: true, TimeSpan.FromMilliseconds(200)));
+        var injector = new MemberChanger(nodes, new MembershipBehavior(IsForGood: true, TimeSpan.FromMilliseconds(200)));
 
         Assert.That((await injector.GrowAsync(nodes["n3"], default)).Evidence, Does.Contain("n1 does not list n3 as a member"));
     }
@@ -73,7 +73,7 @@ public sealed class RemovalEvidenceTests
             id => id, INode (id) => new ScriptedNode(id, () => (Two, 5), () => isAsked = true) { Learner = "n3" });
         var behavior = new MembershipBehavior(IsForGood: true, TimeSpan.FromMilliseconds(200)) { PromotesByItself = promotesByItself };
 
-        await new MembershipInjector(nodes, behavior).GrowAsync(nodes["n3"], default);
+        await new MemberChanger(nodes, behavior).GrowAsync(nodes["n3"], default);
 
         Assert.That(isAsked, Is.EqualTo(!promotesByItself));
     }
@@ -86,7 +86,7 @@ public sealed class RemovalEvidenceTests
         {
             OnSignal = signal => left.Add($"{id} {signal.Name}"),
         });
-        var injector = new MembershipInjector(nodes, new MembershipBehavior(IsForGood: true, Hang.Limit) { LeaveSignal = "SIGINT" });
+        var injector = new MemberChanger(nodes, new MembershipBehavior(IsForGood: true, Hang.Limit) { LeaveSignal = "SIGINT" });
 
         Assert.That((await injector.ShrinkAsync(nodes["n3"], default)).Confirmed, Is.True);
         Assert.That(left, Is.EqualTo(["n3 SIGINT"]));
@@ -98,12 +98,14 @@ public sealed class RemovalEvidenceTests
         var isAsked = false;
         var nodes = Three.ToDictionary(id => id, INode (id) => new ScriptedNode(id, () => report(id, isAsked), () => isAsked = true));
         var behavior = new MembershipBehavior(IsForGood: true, timeout ?? TimeSpan.FromMilliseconds(200));
-        return new MembershipInjector(nodes, behavior).ShrinkAsync(nodes["n3"], default);
+        return new MemberChanger(nodes, behavior).ShrinkAsync(nodes["n3"], default);
     }
 
     private sealed class ScriptedNode(string id, Func<(string[] Voters, long Commit)> report, Action onChange) : INode, INodeApi, IAdminApi
     {
         public string Id => id;
+
+        public NodeEndpoint Endpoint => throw new NotSupportedException();
 
         public string? Learner { get; init; }
 

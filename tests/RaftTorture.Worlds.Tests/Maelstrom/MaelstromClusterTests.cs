@@ -1,7 +1,9 @@
+using System.Collections.Immutable;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Scenarios.Workloads.Maelstrom;
 using RaftTorture.TestKit;
@@ -24,7 +26,7 @@ public sealed class MaelstromClusterTests
     [Test]
     public async Task Nodes_can_be_killed_restarted_paused_and_resumed()
     {
-        await using var cluster = new MaelstromCluster(OptionsOf("raft.py"));
+        await using var cluster = new MaelstromCluster(Shipped("raft.py"));
         await cluster.StartAsync(CancellationToken.None);
         foreach (var fault in new Fault[] { new Fault.Pause(["n2"]), new Fault.Kill(["n1", "n3"]) })
         {
@@ -39,7 +41,7 @@ public sealed class MaelstromClusterTests
     [Test, Slow]
     public async Task Signals_that_do_nothing_are_not_confirmed()
     {
-        await using var cluster = new MaelstromCluster(OptionsOf("lazy.pl") with { Signal = static (_, _) => { } });
+        await using var cluster = new MaelstromCluster(Shipped("lazy.pl") with { Signal = static (_, _) => { } });
         await cluster.StartAsync(CancellationToken.None);
         foreach (var fault in new Fault[] { new Fault.Pause(["n2"]), new Fault.Kill(["n1"]) })
             Assert.That((await cluster.ApplyAsync(fault, CancellationToken.None)).Confirmed, Is.False, fault.Description);
@@ -51,7 +53,7 @@ public sealed class MaelstromClusterTests
     public async Task A_program_that_does_not_speak_the_protocol_fails_the_start_with_a_single_line_error(
         string script, string complaint, string evidence)
     {
-        var options = OptionsOf("") with { Nodes = ["n1"], Program = "sh", Arguments = ["-c", script], ReadyPatience = TimeSpan.FromSeconds(1) };
+        var options = SetupOf(["n1"], "lin-kv", "sh", "-c", script) with { ReadyTimeout = TimeSpan.FromSeconds(1) };
         await using var cluster = new MaelstromCluster(options);
         var refusal = Assert.ThrowsAsync<ClusterException>(() => cluster.StartAsync(CancellationToken.None));
         Assert.That(refusal.Message, Does.StartWith(complaint).And.Contain(evidence).And.Not.Contain("\n"));
@@ -87,7 +89,7 @@ public sealed class MaelstromClusterTests
         TestName = "A_node_may_ask_a_service")]
     public async Task Clients_of_every_node_are_served(string answers)
     {
-        await using var cluster = new MaelstromCluster(OptionsOf("") with { Nodes = ["n0", "n1"], Program = "python3", Arguments = ["-c", Skeleton + answers], Workload = "unique-ids" });
+        await using var cluster = new MaelstromCluster(SetupOf(["n0", "n1"], "unique-ids", "python3", "-c", Skeleton + answers));
         await cluster.StartAsync(CancellationToken.None);
         foreach (var node in cluster.Nodes)
         {
@@ -106,8 +108,8 @@ public sealed class MaelstromClusterTests
         "node n0 printed a line that was not delivered, because it lacks a line feed: {")]
     public async Task A_protocol_violation_is_reported(string answer, string notice)
     {
-        var options = OptionsOf("") with { Nodes = ["n0"], Program = "python3", Arguments = ["-c", $"{Skeleton}    else: {answer}"], Workload = "unique-ids" };
-        await using var cluster = new MaelstromCluster(options with { ReadyPatience = TimeSpan.FromSeconds(2) });
+        var options = SetupOf(["n0"], "unique-ids", "python3", "-c", $"{Skeleton}    else: {answer}");
+        await using var cluster = new MaelstromCluster(options with { ReadyTimeout = TimeSpan.FromSeconds(2) });
         var refusal = Assert.ThrowsAsync<ClusterException>(() => cluster.StartAsync(CancellationToken.None));
         Assert.That(refusal.Message, Does.Contain(notice));
         Assert.That(cluster.Notices, Has.Some.StartsWith(notice));
@@ -122,8 +124,8 @@ public sealed class MaelstromClusterTests
                     say(me, src, type="poll_ok", in_reply_to=number, msgs={"empty": None, "z": [[0, str(body["offsets"])]]})
                 else: say(me, src, type=body["type"] + "_ok", in_reply_to=number, offset=0, offsets={"a": -1, "b": 3})
             """;
-        var options = OptionsOf("") with { Nodes = ["n0"], Program = "python3", Arguments = ["-c", Skeleton + answers] };
-        await using var cluster = new MaelstromCluster(options with { Workload = "kafka" });
+        var options = SetupOf(["n0"], "kafka", "python3", "-c", Skeleton + answers);
+        await using var cluster = new MaelstromCluster(options);
         await cluster.StartAsync(CancellationToken.None);
         await using var client = cluster.OpenClient(new ProcessId(0), "n0");
         await client.InvokeAsync(new Operation(Functions.Send, "c", Value.Of(1)), CancellationToken.None);
@@ -140,12 +142,13 @@ public sealed class MaelstromClusterTests
         }
     }
 
-    private MaelstromOptions OptionsOf(string program) => new()
+    private MaelstromSetup Shipped(string program) =>
+        SetupOf(["n1", "n2", "n3"], "lin-kv", Path.Combine(AppContext.BaseDirectory, "maelstrom", program));
+
+    private MaelstromSetup SetupOf(ImmutableArray<string> nodes, string workload, params string[] command)
     {
-        Nodes = ["n1", "n2", "n3"],
-        Program = Path.Combine(AppContext.BaseDirectory, "maelstrom", program),
-        RunDirectory = Path.Combine(_directory.Path, $"{Guid.NewGuid():n}"),
-        RunId = $"{Guid.NewGuid():n}",
-        RunRegistry = new RunRegistry(World.RegistryIn(_directory.Path)),
-    };
+        var plan = new Plan { Seed = 0, World = WorldCatalog.Maelstrom, Nodes = nodes, Workload = workload };
+        var runId = $"{Guid.NewGuid():n}";
+        return new(plan, command, Path.Combine(_directory.Path, runId), runId) { RunRegistry = new(World.RegistryIn(_directory.Path)) };
+    }
 }

@@ -218,7 +218,7 @@ public sealed class ClockInjectorTests
         await node.Process!.Ended;
     }
 
-    private static async Task RestartAsync(LoneNode node, IFaultReapplier follower)
+    private static async Task RestartAsync(LoneNode node, ClockInjector follower)
     {
         if (node.Process is { IsAlive: true })
             await KillAsync(node);

@@ -92,9 +92,9 @@ public sealed class CorruptionInjectorTests
 
     private static CorruptionInjector InjectorOf(DiskRig rig, int nodes, params string[] files)
     {
-        var all = Enumerable.Range(1, nodes).ToDictionary(number => $"n{number}", IWorldNode (_) => rig.Node);
-        var membership = new MembershipInjector(all.ToDictionary(node => node.Key, INode (node) => node.Value), MembershipBehavior.Usual);
-        var replacement = new Replacement(all, rig.DiskOf, rig, membership);
+        var all = Enumerable.Range(1, nodes).ToDictionary(number => $"n{number}", INode (_) => rig.Node);
+        var membership = new MemberChanger(all, MembershipBehavior.Usual);
+        var replacement = new MembershipInjector(all, rig.DiskOf, rig, membership);
         return new CorruptionInjector(rig.Kernel, all, rig.DiskOf, rig, replacement) { Files = [.. files] };
     }
 

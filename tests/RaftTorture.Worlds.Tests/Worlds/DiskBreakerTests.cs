@@ -70,7 +70,8 @@ public sealed class DiskBreakerTests
         };
         var kernel = new ScriptedKernel(request => request is ProbeDisk probe ? Reading(probe, NormalMs) : null);
 
-        var effect = await new DiskRepair(kernel, _ => new PaperDisk(), node).MendAsync(node, default);
+        var effect = await new DiskInjector(kernel, node.Alone, _ => new PaperDisk(), node)
+            .ApplyAsync(new Fault.MendDisk([node.Id]), default);
 
         Assert.That(effect.Confirmed, Is.EqualTo(isEndExpected), effect.Evidence);
     }

@@ -135,7 +135,7 @@ public sealed class FaketimeInjectorTests
         return effect;
     }
 
-    private static async Task RestartAsync(LoneNode node, IFaultReapplier follower)
+    private static async Task RestartAsync(LoneNode node, ClockInjector follower)
     {
         await node.SendAsync(Signal.Kill, CancellationToken.None);
         await node.Process!.Ended;

@@ -26,7 +26,7 @@ public sealed class MemoryInjectorTests
         using var over = new CancellationTokenSource();
         var asking = AskOnAsync(node, over.Token);
         await Eventually.IsTrue(() => MemoryHierarchy.Find()!.GroupOf(node.Process.Pid)!.Look().UsedBytes > 4 << 20, "it has taken some memory");
-        var injector = new MemoryInjector(kernel, new MemoryWorld(kernel), node.Alone, node);
+        var injector = new MemoryInjector(new MemoryWorld(kernel), node.Alone, node);
         var squeezed = await injector.ApplyAsync(new Fault.SqueezeMemory([node.Id], 110), CancellationToken.None);
         Assert.That(node.Process.IsEndExpected, Is.True, "a crash under the limit is not a finding");
         var released = await injector.ApplyAsync(new Fault.ReleaseMemory([node.Id]), CancellationToken.None);
@@ -50,7 +50,7 @@ public sealed class MemoryInjectorTests
         await Eventually.IsTrue(() => MemoryHierarchy.Find()!.GroupOf(node.Process.Pid)!.Look().UsedBytes > 4 << 20, "it has taken some memory");
         await over.CancelAsync();
         await asking;
-        var effect = await new MemoryInjector(kernel, new MemoryWorld(kernel), node.Alone, node).ApplyAsync(new Fault.SqueezeMemory([node.Id], 10), default);
+        var effect = await new MemoryInjector(new MemoryWorld(kernel), node.Alone, node).ApplyAsync(new Fault.SqueezeMemory([node.Id], 10), default);
         TestContext.Out.WriteLine(effect.Evidence);
         Assert.That(effect.Confirmed, Is.True, effect.Evidence);
     }
@@ -60,7 +60,7 @@ public sealed class MemoryInjectorTests
     {
         await using var kernel = new OwnKernel();
         await using var node = await LoneNode.StartAsync();
-        var injector = new MemoryInjector(kernel, new MemoryWorld(kernel, isIdle: true), node.Alone, node);
+        var injector = new MemoryInjector(new MemoryWorld(kernel, isIdle: true), node.Alone, node);
         var effect = await injector.ApplyAsync(new Fault.SqueezeMemory([node.Id], 110), CancellationToken.None);
         Assert.That(effect.Confirmed, Is.False, effect.Evidence);
     }
@@ -72,7 +72,7 @@ public sealed class MemoryInjectorTests
         await using var node = await LoneNode.StartAsync();
         await kernel.AskAsync(new JoinMemoryGroup(node.Process!.Pid, "kept"), CancellationToken.None);
         await kernel.AskAsync(new LimitMemory(node.Process.Pid, 1 << 30), CancellationToken.None);
-        var injector = new MemoryInjector(kernel, new MemoryWorld(kernel, isIdle: true), node.Alone, node);
+        var injector = new MemoryInjector(new MemoryWorld(kernel, isIdle: true), node.Alone, node);
         var effect = await injector.ApplyAsync(new Fault.ReleaseMemory([node.Id]), CancellationToken.None);
         Assert.That(effect.Confirmed, Is.False, effect.Evidence);
     }
@@ -84,7 +84,7 @@ public sealed class MemoryInjectorTests
         await using var node = await LoneNode.StartAsync();
         var killed = node.Process!.Pid;
         var world = new MemoryWorld(kernel, refuseToLift: process => Signal.Kill.SendTo(process.Pid));
-        var effect = await new MemoryInjector(kernel, world, node.Alone, node).ApplyAsync(new Fault.ReleaseMemory([node.Id]), CancellationToken.None);
+        var effect = await new MemoryInjector(world, node.Alone, node).ApplyAsync(new Fault.ReleaseMemory([node.Id]), CancellationToken.None);
         Assert.That((effect.Confirmed, node.Process.IsAlive, node.Process.Pid == killed), Is.EqualTo((true, true, false)), effect.Evidence);
         Assert.That(effect.Evidence, Does.Contain("was down (ended with code 137)"));
     }
@@ -94,7 +94,7 @@ public sealed class MemoryInjectorTests
     {
         await using var kernel = new OwnKernel();
         await using var node = await LoneNode.StartAsync();
-        var injector = new MemoryInjector(kernel, new MemoryWorld(kernel, refuseToLift: _ => { }), node.Alone, node);
+        var injector = new MemoryInjector(new MemoryWorld(kernel, refuseToLift: _ => { }), node.Alone, node);
         Assert.That(() => injector.ApplyAsync(new Fault.ReleaseMemory([node.Id]), CancellationToken.None), Throws.TypeOf<KernelException>());
     }
 

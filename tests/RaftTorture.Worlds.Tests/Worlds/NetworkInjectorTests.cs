@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using RaftTorture.Linux;
-using RaftTorture.Linux.LinkProbes;
 using RaftTorture.Linux.Programs;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
@@ -9,6 +8,7 @@ using RaftTorture.WorldKit;
 using RaftTorture.Worlds;
 using RaftTorture.Worlds.Faults;
 using RaftTorture.Worlds.Network;
+using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Tests.Worlds;
 
@@ -164,7 +164,7 @@ public sealed class NetworkInjectorTests
         public Bench(BridgeNetwork network, IKernel kernel, LinkLatency latency = default)
         {
             Require.Programs("iptables", "iptables-restore");
-            var nodes = network.Nodes.ToDictionary(node => node.Node, IWorldNode (node) => new NetworkedNode(node));
+            var nodes = network.Nodes.ToDictionary(node => node.Node, INode (node) => new NetworkedNode(node));
             Links = new KernelNetwork(kernel, nodes, PeerPort, seed: 1, latency);
             _injectors = new()
             {

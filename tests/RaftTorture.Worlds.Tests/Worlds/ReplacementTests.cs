@@ -95,11 +95,11 @@ public sealed class ReplacementTests
         return story;
     }
 
-    private static WorldMembershipInjector InjectorOf(WorldStory story, IStarter starter)
+    private static MembershipInjector InjectorOf(WorldStory story, IStarter starter)
     {
-        var nodes = story.World.Endpoints.ToDictionary(endpoint => endpoint.Node, endpoint => (IWorldNode)story.Cluster.Node(endpoint.Node));
-        var membership = new MembershipInjector(nodes.ToDictionary(node => node.Key, INode (node) => node.Value), MembershipBehavior.Usual);
-        return new WorldMembershipInjector(membership, new Replacement(nodes, story.World.DiskOf, starter, membership), nodes);
+        var nodes = story.World.Endpoints.ToDictionary(endpoint => endpoint.Node, endpoint => (INode)story.Cluster.Node(endpoint.Node));
+        var membership = new MemberChanger(nodes, MembershipBehavior.Usual);
+        return new MembershipInjector(nodes, story.World.DiskOf, starter, membership);
     }
 
     private static string DataOf(WorldStory story, string node) => Path.Combine(story.Cluster.Node(node).Endpoint.DataDirectory, "log");
@@ -112,7 +112,7 @@ public sealed class ReplacementTests
     {
         private bool _hasFailed;
 
-        public Task LaunchAsync(IWorldNode node, StartHow how, CancellationToken cancellation)
+        public Task LaunchAsync(INode node, StartHow how, CancellationToken cancellation)
         {
             if (_hasFailed)
                 return starter.LaunchAsync(node, how, cancellation);
@@ -120,6 +120,6 @@ public sealed class ReplacementTests
             throw new ClusterException("not now");
         }
 
-        public Task<TimeSpan> BecomeReadyAsync(IWorldNode node, CancellationToken cancellation) => starter.BecomeReadyAsync(node, cancellation);
+        public Task<TimeSpan> BecomeReadyAsync(INode node, CancellationToken cancellation) => starter.BecomeReadyAsync(node, cancellation);
     }
 }

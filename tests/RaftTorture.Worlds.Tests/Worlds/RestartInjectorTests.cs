@@ -1,6 +1,5 @@
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Systems;
 using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Faults;
@@ -62,7 +61,9 @@ public sealed class RestartInjectorTests
     public async Task A_restart_storm_in_which_a_process_crashes_by_itself_is_not_confirmed()
     {
         var node = new PaperNode { OnLaunch = (number, started) => started.EndIf(number == 3, 128 + 6) };
-        var storm = await new RepeatedRestarts(node).RestartAsync(node, times: 4, gapMs: 0, CancellationToken.None);
+        await using var kernel = new OwnKernel();
+        var storm = await new RestartInjector(kernel, node.Alone, node, new(kernel, new()))
+            .ApplyAsync(new Fault.RestartStorm([node.Id], Times: 4, GapMs: 0), CancellationToken.None);
         Assert.That(storm.Confirmed, Is.False, storm.Evidence);
         Assert.That(storm.Evidence, Does.Contain("killed 3 times").And.Contain("pid 1000000003 ended with code 134 instead of by the kill"));
         Assert.That(node.Process.IsAlive, Is.True, "the node is left running, as after any storm");
@@ -73,8 +74,8 @@ public sealed class RestartInjectorTests
     {
         var node = new PaperNode(); // It has no real process, but still counts as alive.
         await using var kernel = new OwnKernel();
-        var rolling = await new RollingRestarts(kernel, node, new(kernel, new()))
-            .RollAsync([node], NodeVersion.Same, CancellationToken.None);
+        var rolling = await new RestartInjector(kernel, node.Alone, node, new(kernel, new()))
+            .ApplyAsync(new Fault.RollingRestart([node.Id], NodeVersion.Same), CancellationToken.None);
         Assert.That((rolling.Confirmed, node.Process.IsEndExpected), Is.EqualTo((false, false)), rolling.Evidence);
     }
 

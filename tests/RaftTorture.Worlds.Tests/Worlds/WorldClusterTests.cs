@@ -4,6 +4,7 @@ using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
+using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Tests.Worlds;
 
@@ -33,7 +34,7 @@ public sealed class WorldClusterTests
         Assert.That(IsOther(story.World.Lives[^1]));
         Assert.That(story.World.Versions, Has.None.True, "the world need not know of versions");
 
-        static bool IsOther(IWorldProcess process) => process.IsAlive && File.ReadAllText($"/proc/{process.Pid}/cmdline").Contains("--other");
+        static bool IsOther(INodeProcess process) => process.IsAlive && File.ReadAllText($"/proc/{process.Pid}/cmdline").Contains("--other");
     }
 
     [Test]

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using RaftTorture.Running;
 
 namespace RaftTorture.Worlds.Local.Network;
 
@@ -30,8 +31,7 @@ internal sealed class BrokenGreetings(IReadOnlyDictionary<string, IPEndPoint> pe
     public async Task<string> SendAsync(IEnumerable<string> nodes, CancellationToken cancellation)
     {
         Dispose();
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        timeout.CancelAfter(Timeout);
+        using var timeout = cancellation.WithTimeout(Timeout);
         var calls = await Task.WhenAll(nodes.Select(node => CallAsync(peerPorts[node], timeout.Token)));
         _silent.AddRange(calls.SelectMany(call => call.Silent));
         return $"during the greeting {calls.Sum(call => call.Resets)} connections were reset and {_silent.Count} went silent";

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using RaftTorture.Running;
 using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Worlds.Local.Network;
@@ -41,8 +42,7 @@ internal sealed class LinkProbe : IDisposable
     /// <summary>Sends bytes and waits until all have arrived, the link is reset, or the time limit is reached.</summary>
     public async Task<ProbeResult> SendAsync(int bytes, TimeSpan patience, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(patience);
+        using var limit = cancellation.WithTimeout(patience);
         var start = Stopwatch.GetTimestamp();
         var arrival = PassAsync(bytes, limit.Token);
         var refusal = BreakAsync(limit.Token);

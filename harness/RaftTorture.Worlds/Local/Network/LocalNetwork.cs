@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using RaftTorture.Scenarios;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Worlds.Network;
 
 namespace RaftTorture.Worlds.Local.Network;
 
@@ -21,7 +22,7 @@ internal sealed class LocalNetwork : IAsyncDisposable
     public LocalNetwork(IReadOnlyDictionary<string, IPEndPoint> peers, SeededRandom random, SetLinkShape setShape)
     {
         _setShape = setShape;
-        Links = [.. from a in peers.Keys.Order() from b in peers.Keys.Order() where a != b select new Link(a, b)];
+        Links = KernelNetwork.LinksBetween([.. peers.Keys.Order()]);
         var listeners = Sockets.Listen(Links.Length);
         _proxies = Links.Zip(listeners).ToDictionary(
             each => each.First,

@@ -61,6 +61,8 @@ public sealed class ClockKeeperTests
     {
         public int Pid => pid;
 
+        public string DataPath => "/data";
+
         public bool IsAlive => ProcessIdentity.Of(pid) is not null;
 
         public Task<int> Ended { get; } = new TaskCompletionSource<int>().Task;
