@@ -17,10 +17,24 @@ static int is_stepping;
 
 /* --- Rest --- */
 
+/* The processor time of all processes. The threads of one that has run since the last call may be in other system calls now. */
 i64 processor_ns(void) {
     i64 sum = 0;
-    EACH_THREAD(t) if (t->id == t->process) sum += read_real_clock((int)(~(unsigned)t->id << 3 | 2));
+    EACH_THREAD(first) {
+        if (first->id != first->process) continue;
+        i64 ns = read_real_clock((int)(~(unsigned)first->id << 3 | 2));
+        if (ns != first->processor_ns) EACH_THREAD(t) if (t->process == first->id) *t->call = 0;
+        sum += first->processor_ns = ns;
+    }
     return sum;
+}
+
+/* Returns "running", or the number of its call and the arguments: "202 0x7f3a5c 0x80 ...". The caller has called processor_ns. */
+const char *current_call(struct thread *t) {
+    if (*t->call && *t->call != 'r') return t->call;
+    i64 length = CALL(pread64, t->syscall, t->call, sizeof t->call - 1, 0);
+    t->call[length > 0 ? length : 0] = 0;
+    return t->call;
 }
 
 /* Whether it sleeps or has ended, as opposed to waiting for a processor, for the disk or for the tracer. */
@@ -31,16 +45,14 @@ static int is_asleep(const struct thread *t) {
     return n <= 0 || line[n + 2] == 'S' || line[n + 2] == 'Z';
 }
 
-/*
- * Both files are needed, in this order. A thread that has been woken, but has not reached its processor, still shows its system call.
- * One that is preempted on its way into a sleep or out of it has the state S, but "running" in place of a call.
- */
-enum activity activity_of(const struct thread *t) {
+/* A thread that has been woken, but has not reached its processor, still shows its system call. So its state is read first. */
+int is_woken(struct thread *t) { return t->may_be_awake = !t->is_held && !t->nap && !is_asleep(t); }
+
+/* A thread that is preempted on its way into a sleep or out of it has the state S, but "running" in place of a call. */
+static enum activity activity_in_call(struct thread *t) {
     if (t->is_held) return BLOCKED;
     if (t->nap) return IDLE;
-    if (!is_asleep(t)) return AWAKE;
-    char line[48] = {0}; /* "running", or the number of the call and its arguments: "202 0x7f3a5c 0x80 ..." */
-    CALL(pread64, t->syscall, line, sizeof line - 1, 0);
+    const char *line = current_call(t);
     if (line[0] == 'r') return AWAKE;
     i64 call = call_in(line);
     if (call == __NR_epoll_pwait || call == __NR_epoll_wait || call == __NR_pause) return IDLE;
@@ -48,16 +60,12 @@ enum activity activity_of(const struct thread *t) {
     return BLOCKED;
 }
 
-/* The activity of the most active thread. The one that was awake last is likely to be so still, and is read first. */
+/* The activity of the most active thread. Reading /proc is most of the tracer's work, so the likely answers come first. */
 enum activity program_activity(void) {
-    static int last_awake;
+    EACH_THREAD(t) if (t->may_be_awake && is_woken(t)) return AWAKE;
+    EACH_THREAD(t) if (is_woken(t)) return AWAKE;
     enum activity most = IDLE;
-    for (int n = 0; n < thread_count; n++) {
-        int index = (last_awake + n) % thread_count;
-        enum activity own = activity_of(&threads[index]);
-        if (own == AWAKE) return last_awake = index, AWAKE;
-        if (own == BLOCKED) most = BLOCKED;
-    }
+    EACH_THREAD(t) most = earlier(most, activity_in_call(t));
     return most;
 }
 

@@ -94,8 +94,7 @@ static void end_socket_call(struct thread *t, registers *r) {
 }
 
 static void find_socket_wait(struct thread *t) {
-    char line[48] = {0}; /* "running", or the number of the call and its arguments: "45 0x3 ..." */
-    if (!t->on_return || t->on_return == end_socket_call) CALL(pread64, t->syscall, line, sizeof line - 1, 0);
+    const char *line = !t->on_return || t->on_return == end_socket_call ? current_call(t) : "";
     i64 call = call_in(line);
     if (!option_of(call)) return (void)(t->socket.deadline = t->socket.sleeps = 0);
     i64 sleeps = count_sleeps(t);
@@ -105,7 +104,9 @@ static void find_socket_wait(struct thread *t) {
 
 /* Gives a deadline to each thread that has begun to wait since the last time. */
 void find_socket_waits(void) {
-    if (has_timeouts) EACH_THREAD(t) if (!t->socket.is_due) find_socket_wait(t);
+    if (!has_timeouts) return;
+    processor_ns();
+    EACH_THREAD(t) if (!t->socket.is_due) find_socket_wait(t);
 }
 
 /* Called like interrupt_wait. After a handler, the next call is a new wait. */
@@ -130,6 +131,6 @@ void end_due_socket_waits(void) {
     EACH_THREAD(t) {
         if (!t->socket.deadline || t->socket.deadline > time) continue;
         t->socket.deadline = 0, t->socket.is_due = 1;
-        CALL(ptrace, PTRACE_INTERRUPT, t->id);
+        request_stop(t);
     }
 }

@@ -176,7 +176,16 @@ int get_registers(struct thread *t, registers *r) { return !read_registers(t->id
 
 void set_registers(const struct thread *t, const registers *r) { write_registers(t->id, &t->stop, r); }
 
-void resume(const struct thread *t, int signal) { CALL(ptrace, t->on_return ? PTRACE_SYSCALL : PTRACE_CONT, t->id, 0, signal); }
+void resume(struct thread *t, int signal) {
+    t->may_be_awake = 1;
+    CALL(ptrace, t->on_return ? PTRACE_SYSCALL : PTRACE_CONT, t->id, 0, signal);
+}
+
+/* Interrupts the thread, and with it any call in which it waits. */
+void request_stop(struct thread *t) {
+    t->may_be_awake = 1;
+    CALL(ptrace, PTRACE_INTERRUPT, t->id);
+}
 
 /* Answers the call in place of the kernel. */
 void skip_call(const struct thread *t, registers *r, i64 result) {

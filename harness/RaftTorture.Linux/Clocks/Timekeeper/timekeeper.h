@@ -17,6 +17,10 @@ struct thread {
     i64 patch;         /* of such a process: the address of the patch */
     char is_unpatched; /* of a process: whether it could not be patched, and so is left alone */
 
+    i64 processor_ns;  /* of a process: its processor time when that was last read */
+    char call[48];     /* its line in /proc/ID/syscall; empty if its process has run since that was read */
+    char may_be_awake; /* whether it was awake when it was last seen, or has been resumed or interrupted since */
+
     struct stop stop;
     void (*on_return)(struct thread *, registers *); /* null unless the end of its system call is awaited */
     char must_park, is_parked;                       /* whether it spins, and so may run only while time advances */
@@ -74,7 +78,8 @@ int stat_regular_file(int id, int file, struct stat *status);
 u64 *argument(registers *r, int index);
 int get_registers(struct thread *t, registers *r);
 void set_registers(const struct thread *t, const registers *r);
-void resume(const struct thread *t, int signal);
+void resume(struct thread *t, int signal);
+void request_stop(struct thread *t);
 void skip_call(const struct thread *t, registers *r, i64 result);
 
 /* --- clock.c: the held clocks --- */
@@ -117,7 +122,8 @@ void begin_clock_call(struct thread *t, registers *r);
 enum activity { AWAKE, BLOCKED, IDLE };
 
 i64 processor_ns(void);
-enum activity activity_of(const struct thread *t);
+const char *current_call(struct thread *t);
+int is_woken(struct thread *t);
 enum activity program_activity(void);
 void begin_nap(struct thread *t, const registers *r, i64 ns);
 int end_naps_at_rest(enum activity activity);

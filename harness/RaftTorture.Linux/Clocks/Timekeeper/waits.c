@@ -139,7 +139,7 @@ static void end_wait(struct thread *t, registers *r) {
 }
 
 static void end_if_due(struct thread *t, i64 time) {
-    if (t->wait.deadline <= time) t->wait.is_due = 1, CALL(ptrace, PTRACE_INTERRUPT, t->id);
+    if (t->wait.deadline <= time) t->wait.is_due = 1, request_stop(t);
 }
 
 /* Takes the timeout out of a call. One whose deadline has passed is still made, because it may succeed without waiting. */
