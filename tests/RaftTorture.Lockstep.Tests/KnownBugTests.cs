@@ -93,6 +93,21 @@ internal sealed class KnownBugTests
         Assert.That((tally.IsWaiting, tally.Classes.Sum(each => each.Misses)), Is.EqualTo((isKnownBug, isKnownBug ? 0 : 4)));
     }
 
+    [TestCase(true)]
+    [TestCase(false)]
+    public void A_fault_without_an_effect_is_tried_again_only_if_it_had_no_step(bool hadSteps)
+    {
+        var test = KnownBugTest.All.Single(each => each.Id == "failover/unsent: snapshot-power-cut at message");
+        var steps = RunEpisodes(Operated, "failover/unsent clients=2").Trial.Outcomes.Single().Steps;
+        var tally = new KnownBugTally(test);
+        tally.Plan([StartingState.Default], steps.Select(seen => new FaultAt(test.Fault!, seen.Step) { Target = seen }));
+        var episode = tally.Next();
+
+        tally.End(new(episode, WhyNot: "no effect") { Injected = hadSteps ? episode.Faults : [] }, elapsedNs: 1);
+
+        Assert.That((episode.Faults.Length > 1, tally.WantsEpisode), Is.EqualTo((true, !hadSteps)));
+    }
+
     [Test]
     public void A_resumed_search_keeps_the_results_and_does_not_repeat_those_tests()
     {

@@ -17,8 +17,6 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     private static readonly StepId DiskStep = new(StepKind.Disk, 0);
 
     private readonly PendingFaults _due = new(episode);
-    private readonly List<FaultAt> _injected = [];
-
     /// <summary>The nodes that the current fault has restarted.</summary>
     private readonly List<Member> _restarted = [];
 
@@ -46,8 +44,10 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     /// <summary>The episode whose text reproduces this run: the faults that were injected, with the numbers of their steps.</summary>
     public Episode AsRun =>
-        episode.HasTargets ? episode with { Faults = _injected is [] ? [episode.Faults[0]] : [.. _injected] } : episode;
+        episode.HasTargets ? episode with { Faults = Injected is [] ? [episode.Faults[0]] : [.. Injected] } : episode;
 
+    /// <summary>The faults that had their steps, whether or not they took effect.</summary>
+    public List<FaultAt> Injected { get; } = [];
     /// <summary>The faults that were seen to take effect. Some show that only after the final checks.</summary>
     public IEnumerable<FaultAt> Hits => _confirmations.Where(each => each.HasHit()).Select(each => each.Fault);
 
@@ -350,7 +350,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     private SeenStep Describe(StepId step, int bytes = 0, DiskCall? call = null) =>
         new SeenStep(step, bytes, call) { IsIncoming = step.Kind == StepKind.Message && Burst!.To == Node.Name }
-            .After(Steps, Load.IsSending, _injected.LastOrDefault()?.Step);
+            .After(Steps, Load.IsSending, Injected.LastOrDefault()?.Step);
 
     private void Reach(StepId step, int bytes, string moment, DiskCall? call = null)
     {
@@ -365,7 +365,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         c.AddToTimeline($"{(_beginning is null ? "" : $"{_beginning}. ")}{moment} (step '{step}').");
         (_beginning, _isInjecting) = (null, true);
         HoldDisk(DiskHold.WaitingCalls);
-        _injected.AddRange(due);
+        Injected.AddRange(due);
         InjectAll(due);
         _lastFaultNs = Array.ConvertAll(c.All, node => node.ClockNs);
         if (step.Kind != StepKind.End)

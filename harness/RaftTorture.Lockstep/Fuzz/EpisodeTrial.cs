@@ -152,6 +152,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
             IsSetupFailure = failed is { LacksPrerequisite: false } && !run.IsInterrupted,
             WasChecked = (failed is null || run.IsInterrupted) && gap is null && c.WhyInconclusive is null,
             Steps = [.. run.Steps],
+            Injected = [.. run.Injected],
             Hits = [.. run.Hits],
             Masked = [.. run.Masked],
             ComparesStates = run.States.IsPossible,
@@ -335,6 +336,9 @@ internal sealed record EpisodeOutcome(Episode Episode, string? WhyNot)
 
     /// <inheritdoc cref="EpisodeRun.Steps"/>
     public ImmutableArray<SeenStep> Steps { get; init; } = [];
+
+    /// <inheritdoc cref="EpisodeRun.Injected"/>
+    public ImmutableArray<FaultAt> Injected { get; init; } = [];
 
     /// <inheritdoc cref="EpisodeRun.Hits"/>
     public ImmutableArray<FaultAt> Hits { get; init; } = [];

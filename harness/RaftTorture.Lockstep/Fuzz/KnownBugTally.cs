@@ -60,6 +60,9 @@ internal sealed class KnownBugTally(KnownBugTest test)
             return;
         var hits = outcome.Hits.Select(each => each.Target).ToList();
         _open.RemoveAll(each => outcome.WhyNot is null && (each.Faults is [var fault] ? hits.Contains(fault.Target) : each == first));
+
+        // These had their steps in an undisturbed activity, so another attempt would have no effect either.
+        _open.RemoveAll(each => hits is [] && each.Faults is [var fault] && outcome.Injected.Any(tried => tried.Target == fault.Target));
         if (_open.Contains(first) && !_missed.Add(first))
             _open.Remove(first);
     }
