@@ -134,16 +134,10 @@ public sealed class ProgramSystem(params ImmutableArray<string> command) : ISyst
     internal SystemFactory ToFactory(Plan plan)
     {
         var target = Described(plan);
-        var factory = new SystemFactory(Name, context => Create(target, context))
+        var factory = DescribedSystem.FactoryOf(Name, target, _ => target, Create) with
         {
             Options = TargetFile is null ? [] : new TargetSource(TargetFile, null).ReadOptions(),
-            Trace = target.Trace,
             NeedsImages = NeedsImages,
-            Warnings = target.Warnings,
-            Expected = target.Expected,
-            DescribedWorkloads = [.. target.WorkloadOperations.Select(each => each.Syntax.Workload).Distinct()],
-            Checks = _ => target.Checks,
-            Checkers = (run, directory) => DescribedSystem.CheckersOf(target, run, directory),
         };
         if (TargetFile is not null)
             factory.Demand(plan);

@@ -47,6 +47,16 @@ public sealed class DefaultsTests
         Assert.That(plans.SelectMany(plan => PlanValidation.Problems(plan)), Is.Empty);
     }
 
+    [Test]
+    public void A_unit_test_gets_the_liveness_limit_of_its_target_file()
+    {
+        var file = Path.Combine(_folder.FullName, "slow.yaml");
+        File.WriteAllText(file, "command: [sh]\nclient: [sh]\nports: {client: 7001, peer: 7002}\nliveness-seconds: 77\n");
+        using var system = new ProgramSystem { TargetFile = file };
+
+        Assert.That(Torture.Completed(new Plan { Seed = 1 }, new TortureTest(system)).LivenessSeconds, Is.EqualTo(77));
+    }
+
     [TestCase(45)]
     [TestCase(20, "--liveness-limit", "20")]
     public void The_liveness_limit_of_the_target_file_applies_unless_the_flag_is_given(int seconds, params string[] flags)

@@ -56,22 +56,13 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     {
         var (target, options) = (source.Read(), source.ReadOptions());
         var needsImages = NeedsImages(target);
-        return new SystemFactory(name, setting => Create(TargetOf(setting.Plan), setting))
+        return FactoryOf(name, target, TargetOf, Create) with
         {
             Title = target.Name,
-            Warnings = target.Warnings,
-            DescribedWorkloads = [.. target.WorkloadOperations.Select(each => each.Syntax.Workload).Distinct()],
             HasCustomCommands = !target.Faults.IsEmpty || !target.Checkers.IsEmpty,
-            Checkers = (plan, directory) => CheckersOf(TargetOf(plan), plan, directory),
             Options = options,
-            ProtoDescriptors = target.Proto?.DescriptorSet ?? [],
-            Trace = target.Trace,
-            DiskSizeMib = target.DiskSizeMib,
-            LivenessSeconds = target.LivenessSeconds,
             ComposeNodes = target.Containers.Compose?.Nodes,
-            Checks = plan => TargetOf(plan).Checks,
             NeedsImages = needsImages,
-            Expected = target.Expected,
             WhyIncomplete = target.WhyIncomplete,
             CanBeLearned = DescriptionExperiment.IsPossible(target),
             Files = plan => FilesOf(TargetOf(plan)).Prepend(source.File),
@@ -83,6 +74,22 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         TargetFile TargetOf(Plan plan) => options.IsEmpty ? target : source.Read(plan);
     }
 
+    /// <summary>Creates a factory with the settings that apply whether a command line or a unit test names the target file.</summary>
+    /// <param name="targetOf">Returns the target with the options of a plan.</param>
+    public static SystemFactory FactoryOf(
+        string name, TargetFile target, Func<Plan, TargetFile> targetOf, Func<TargetFile, SystemContext, ISystem> create) =>
+        new(name, setting => create(targetOf(setting.Plan), setting))
+        {
+            Warnings = target.Warnings,
+            DescribedWorkloads = [.. target.WorkloadOperations.Select(each => each.Syntax.Workload).Distinct()],
+            Checks = plan => targetOf(plan).Checks,
+            Checkers = (plan, directory) => CheckersOf(targetOf(plan), plan, directory),
+            Expected = target.Expected,
+            ProtoDescriptors = target.Proto?.DescriptorSet ?? [],
+            Trace = target.Trace,
+            DiskSizeMib = target.DiskSizeMib,
+            LivenessSeconds = target.LivenessSeconds,
+        };
     /// <summary>
     /// Whether the system can run only in containers. A file with both an image and a command can also run on this machine, if the
     /// command's program and script are installed.
