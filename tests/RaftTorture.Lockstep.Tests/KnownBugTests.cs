@@ -93,6 +93,19 @@ internal sealed class KnownBugTests
         Assert.That((tally.IsWaiting, tally.Classes.Sum(each => each.Misses)), Is.EqualTo((isKnownBug, isKnownBug ? 0 : 4)));
     }
 
+    [Test]
+    public void The_episode_that_counts_the_steps_is_also_a_test_without_a_fault()
+    {
+        var test = KnownBugTest.Parse("election/higher-term");
+        var search = new FuzzSearch(Three, new EpisodeSearch([test.Activity], seed: 1, knownBugs: [test]));
+        var batch = search.Episodes.Next()!;
+        var counted = RunEpisodes(Operated, $"{batch.Episodes[0]}").Trial.Outcomes.Single() with { Episode = batch.Episodes[0] };
+
+        search.Episodes.Add(batch, [counted], failed: null, isCutShort: false);
+
+        Assert.That(Results(search).Values, Is.EqualTo([KnownBugResult.Passed]));
+    }
+
     [TestCase(true)]
     [TestCase(false)]
     public void A_fault_without_an_effect_is_tried_again_only_if_it_had_no_step(bool hadSteps)

@@ -173,30 +173,9 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     public void End(Episode episode, EpisodeOutcome? outcome, long elapsedNs, SystemProfile profile)
     {
         (_running, _spentNs) = (_running - 1, _spentNs + elapsedNs);
+        if (outcome is not null)
+            NoteOutcome(episode, outcome, profile);
         KnownBugOf(episode)?.End(outcome, elapsedNs);
-        if (outcome is null)
-            return;
-        NoteSetup(episode, outcome);
-        _hits += outcome.WhyNot is null && episode.IsTest ? 1 : 0;
-        NeedsSmallSteps |= outcome.NeedsSmallSteps;
-        _testsWithoutCure -= episode.AvoidsCures && outcome.WhyNot is not null ? 1 : 0;
-        foreach (var each in ClassesOf(episode, outcome.Masked))
-            each.WasMasked = true;
-        if (!episode.CountsSteps)
-        {
-            _misses += outcome.WhyNot is null || episode.KnownBug is not null ? 0 : 1;
-            NoteMisses(episode, outcome);
-        }
-        else if (outcome.WhyNot is not null)
-        {
-            _countings++;
-            if (outcome.LacksPrerequisite)
-                Exclude(outcome.WhyNot);
-        }
-        else if (Steps.IsEmpty)
-        {
-            Learn(outcome, profile);
-        }
     }
 
     /// <summary>Counts an episode without a finding.</summary>
@@ -221,6 +200,31 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     }
 
     private KnownBugTally? KnownBugOf(Episode episode) => KnownBugs.FirstOrDefault(each => each.Test == episode.KnownBug);
+
+    private void NoteOutcome(Episode episode, EpisodeOutcome outcome, SystemProfile profile)
+    {
+        NoteSetup(episode, outcome);
+        _hits += outcome.WhyNot is null && episode.IsTest ? 1 : 0;
+        NeedsSmallSteps |= outcome.NeedsSmallSteps;
+        _testsWithoutCure -= episode.AvoidsCures && outcome.WhyNot is not null ? 1 : 0;
+        foreach (var each in ClassesOf(episode, outcome.Masked))
+            each.WasMasked = true;
+        if (!episode.CountsSteps)
+        {
+            _misses += outcome.WhyNot is null || episode.KnownBug is not null ? 0 : 1;
+            NoteMisses(episode, outcome);
+        }
+        else if (outcome.WhyNot is not null)
+        {
+            _countings++;
+            if (outcome.LacksPrerequisite)
+                Exclude(outcome.WhyNot);
+        }
+        else if (Steps.IsEmpty)
+        {
+            Learn(outcome, profile);
+        }
+    }
 
     /// <summary>
     /// Records the faults that were not triggered. Only the first counts as a miss, because earlier faults may have removed the step of a

@@ -80,7 +80,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
             .OrderByDescending(each => usesNewCluster && slot.Learns(each.Tally.Activity.Command ?? each.Known.Test.Fault?.Command))
             .ThenByDescending(each => usesNewCluster && each.Tally.Activity.IsFirstStart);
         return ranked.FirstOrDefault() is not ({ } tally, var known) ? null
-            : tally.WithRoles(tally.Steps.IsEmpty ? CreateCounting(tally, slot) : known.Next());
+            : tally.WithRoles(tally.Steps.IsEmpty ? CreateCounting(tally, known.Test, slot) : known.Next());
     }
 
     /// <summary>Whether the cheapest test of a known bug is a first start, or none that is left fits the current cluster.</summary>
@@ -141,6 +141,13 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         AllowsRestarts = _restartNs <= RestartShare * _spentNs,
         AllowsSnapshots = _snapshotNs < SnapshotShare * _spentNs,
     };
+
+    /// <summary>A test that has no fault before the end of its activity counts the steps too, which saves an episode.</summary>
+    private Episode CreateCounting(ActivityTally tally, KnownBugTest test, EpisodeSlot slot)
+    {
+        var isPossible = test.Fault is not { } fault || (test.IsAt(new(StepId.End)) && slot.Abilities is { } has && fault.IsPossible(has));
+        return isPossible && tally.Turns == 0 ? tally.CreateCounting(test.Fault) with { KnownBug = test } : CreateCounting(tally, slot);
+    }
 
     private Episode CreateCounting(ActivityTally tally, EpisodeSlot slot) =>
         tally.CreateCounting(MayCrashWhileCounting(tally.Activity, slot) ? PowerCut : null);

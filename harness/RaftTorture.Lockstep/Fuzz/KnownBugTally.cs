@@ -59,6 +59,8 @@ internal sealed class KnownBugTally(KnownBugTest test)
         if (_open is not [var first, ..])
             return;
         var hits = outcome.Hits.Select(each => each.Target).ToList();
+        if (outcome is { Episode.CountsSteps: true, WhyNot: null })
+            _open.Remove(first);
         _open.RemoveAll(each => outcome.WhyNot is null && (each.Faults is [var fault] ? hits.Contains(fault.Target) : each == first));
 
         // These had their steps in an undisturbed activity, so another attempt would have no effect either.
