@@ -65,6 +65,8 @@ stale-reads: {when: "{option:reads=stale|fresh}", is: stale}
 # only after the new leader has committed several entries. A follower does not log its term either. So the client program reads the term
 # from the node's raft.db, and the role from its log. If the disk is not visible, as in a container, only a leader has a term.
 leader: client
+# Each active node issues a certificate for forwarded requests, which a standby rejects if its own clock is 30 s behind.
+wall-clocks: synchronized
 # No request makes a node compact its log. A standby serves no local reads, and has no digest.
 operator:
   transfer: [curl, -sSf, --noproxy, "*", -X, PUT, -H, "X-Vault-Token: {saved.token}", "http://{ip}:{port.client}/v1/sys/step-down"]

@@ -204,6 +204,18 @@ internal sealed class CheckTests
         Assert.That(verdict.Validity, Is.EqualTo(validity), verdict.Summary);
     }
 
+    [TestCase(true, Validity.Unknown)]
+    [TestCase(false, Validity.Invalid)]
+    public void A_stall_with_distant_wall_clocks_is_a_finding_unless_synchronized_clocks_end_it(bool helps, Validity validity)
+    {
+        var slow = Plain with { Slowdown = 20 };
+        var system = slow with { MaxClockSkewMs = 1000, IgnoresSkewedPeers = true, IgnoresWallClock = !helps };
+
+        var (verdict, trial, _) = RunEpisodes(system, "catch-up/behind: timeouts at message 1", slow);
+
+        Assert.That((verdict.Validity, trial.Conductor.WhyInconclusive is null), Is.EqualTo((validity, false)), verdict.Summary);
+    }
+
     [Test]
     public void A_transfer_whose_successor_the_system_picks_is_tested_only_if_the_target_file_declares_that([Values] bool saysSo)
     {

@@ -232,7 +232,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
         if (!_areWallClocksSynchronized && _nodes[burst.From].NowMs - _nodes[burst.To].NowMs > _system.MaxClockSkewMs)
         {
-            _nodes[burst.To].Exit();
+            if (!_system.IgnoresSkewedPeers)
+                _nodes[burst.To].Exit();
             return false;
         }
 

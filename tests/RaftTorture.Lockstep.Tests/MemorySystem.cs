@@ -291,6 +291,8 @@ internal sealed record MemorySystem(string Name)
     /// <summary>A node exits on a message from a peer whose wall clock is more than this far ahead.</summary>
     public int? MaxClockSkewMs { get; init; }
 
+    /// <summary>Beyond <see cref="MaxClockSkewMs"/> a node ignores the message, as if a certificate were not valid yet.</summary>
+    public bool IgnoresSkewedPeers { get; init; }
     /// <summary>A transfer goes to another node than the one that was named.</summary>
     public bool PicksSuccessor { get; init; }
 

@@ -7,6 +7,8 @@ namespace RaftTorture.Lockstep;
 /// </remarks>
 internal static class ClockDriftControl
 {
+    public const string Advice = "If the nodes compare their clocks, set 'wall-clocks: synchronized' in the target file";
+
     /// <summary>Runs the calibration. If it fails while the clocks are apart, runs it again with synchronized wall clocks.</summary>
     /// <returns>Null if the first calibration passed. Otherwise, why the system cannot be tested with this target file.</returns>
     public static string? Measure(Conductor c)
@@ -30,8 +32,7 @@ internal static class ClockDriftControl
         }
 
         var why = $"the cluster failed while the harness had moved its wall clocks {c.Supervisor.ClockDriftNs / 1e9:0.0} s apart, and "
-            + "worked when they were synchronized. If the nodes compare their clocks, set 'wall-clocks: synchronized' in the target file. "
-            + $"The failure was: {failure.Message}";
+            + $"worked when they were synchronized. {Advice}. The failure was: {failure.Message}";
         RunControl(c, (failure as ExitDuringDriftException)?.Nodes ?? []);
 
         // The failure may be an intermittent bug instead, so a later calibration that passes must not make the verdict valid.

@@ -17,6 +17,9 @@ internal sealed class StallCheck(Conductor c)
     /// <summary>The limit unless the user has set one. Correct systems have timeouts of 30 or 60 s, as for a peer to connect.</summary>
     private const long ExtendedLimitNs = 90_000 * SystemProfile.MsNs;
 
+    /// <summary>Wall clocks that are further apart may explain a stall, for example because a certificate is not valid yet.</summary>
+    private const long MaxDriftNs = 10_000 * SystemProfile.MsNs;
+
     private readonly long _startNs = c.Cluster.ElapsedNs;
 
     /// <summary>The scenario's writes before the wait. Later ones are only probes, which must not extend the limit.</summary>
@@ -25,6 +28,8 @@ internal sealed class StallCheck(Conductor c)
     /// <summary>What had not happened when the default limit passed; null before that.</summary>
     private string? _overdue;
 
+    /// <summary>How long the wait had lasted when the wall clocks were synchronized; null before that.</summary>
+    private long? _synchronizedAtNs;
     /// <param name="sinceHealNs">How long the nodes have waited on their clocks since the last fault was healed.</param>
     /// <exception cref="FindingException">The limit is reached.</exception>
     public void Check(Deadline wait, long sinceHealNs, Member[] nodes, Func<string> whatFailed)
@@ -43,23 +48,46 @@ internal sealed class StallCheck(Conductor c)
             return;
         }
 
-        if (!wait.WaitsInRealTime || c.Cluster.ElapsedNs - _startNs > c.LivenessNs || c.KnownStalls.Contains(symptom.Id))
+        var isConfirmed = !wait.WaitsInRealTime || c.KnownStalls.Contains(symptom.Id);
+        if (!isConfirmed && c.Cluster.ElapsedNs - _startNs <= c.LivenessNs)
         {
-            var but = c.Links.HasAny ? $" except between {Names(c.Links.Ends)}" : "";
-            var traffic = nodes.Length > 1 && c.Others(nodes).Length > 0 ? $"all traffic between {Names(nodes)}" : "all traffic";
-            var message = $"{whatFailed()}, even after {wait.TickedNs / 1e9:0} s on the nodes' clocks, with {traffic} delivered{but}";
-            throw new FindingException(symptom, $"{message} ({LivenessVerdict.HowToSetLimit})");
+            c.Cluster.Sleep(SleepNs);
+            return;
         }
 
-        c.Cluster.Sleep(SleepNs);
+        if (!isConfirmed && WaitsWithEqualWallClocks(sinceHealNs, whatFailed))
+            return;
+        var but = c.Links.HasAny ? $" except between {Names(c.Links.Ends)}" : "";
+        var traffic = nodes.Length > 1 && c.Others(nodes).Length > 0 ? $"all traffic between {Names(nodes)}" : "all traffic";
+        var message = $"{whatFailed()}, even after {wait.TickedNs / 1e9:0} s on the nodes' clocks, with {traffic} delivered{but}";
+        throw new FindingException(symptom, $"{message} ({LivenessVerdict.HowToSetLimit})");
     }
 
     /// <inheritdoc cref="Deadline.End"/>
     public void End(long sinceHealNs)
     {
         c.OpenStall = null;
-        if (_overdue is not null)
+        if (_overdue is not null && _synchronizedAtNs is null)
             c.Checks.Report(Definition, $"a stall ended only after {sinceHealNs / 1e9:0} s on the nodes' clocks. Until then, {_overdue}");
+    }
+
+    /// <summary>
+    /// Synchronizes wall clocks that lockstep has moved far apart, and waits for one more limit. If the stall ends, the test is
+    /// inconclusive, because the jump may also have fired a timer that cured a real one.
+    /// </summary>
+    private bool WaitsWithEqualWallClocks(long sinceHealNs, Func<string> whatFailed)
+    {
+        var hasDrift = c is { IsCalibrated: true, Abilities: { OwnsClocks: true, SynchronizesWallClocks: false } }
+            && c.Supervisor.ClockDriftNs > MaxDriftNs;
+        if (hasDrift && _synchronizedAtNs is null)
+        {
+            var drift = $"the harness had moved the wall clocks {c.Supervisor.ClockDriftNs / 1e9:0} s apart";
+            c.WhyInconclusive ??= $"{whatFailed()} while {drift}. {ClockDriftControl.Advice}";
+            c.Cluster.Nodes.SynchronizeWallClocks();
+            _synchronizedAtNs = sinceHealNs;
+        }
+
+        return sinceHealNs - _synchronizedAtNs <= c.StallLimitNs;
     }
 
     /// <summary>Whether the wait gets the extended limit. Ticks cost CPU time, so a stuck system gets it once per symptom.</summary>
