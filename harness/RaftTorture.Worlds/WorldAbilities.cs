@@ -18,7 +18,10 @@ internal sealed class WorldAbilities(IReadOnlyDictionary<FaultKind, Ability> fou
 
     /// <summary>Faults that kill processes or damage their data.</summary>
     private static readonly ImmutableArray<FaultKind> NeedDurability =
-        [FaultKind.Kill, FaultKind.Power, FaultKind.Disk, FaultKind.Corruption, FaultKind.Memory, FaultKind.Restart, FaultKind.Cpu, FaultKind.Point];
+    [
+        FaultKind.Kill, FaultKind.Power, FaultKind.Disk, FaultKind.Corruption, FaultKind.Memory, FaultKind.Restart, FaultKind.Cpu,
+        FaultKind.Point,
+    ];
 
     /// <summary>Creates the system for queries, and tests the fault families of a plan.</summary>
     /// <exception cref="PlanException">The system does not support the plan's workload.</exception>

@@ -78,7 +78,8 @@ public class VerdictAgreementTests
     private string[] Write(CampaignSummary summary)
     {
         using var output = new StringWriter();
-        return Verdicts(CampaignResultWriter.Write(summary, _folder.FullName, trend: null, output, output.WriteLine, new(".", [])), $"{output}");
+        return Verdicts(
+            CampaignResultWriter.Write(summary, _folder.FullName, trend: null, output, output.WriteLine, new(".", [])), $"{output}");
     }
 
     /// <summary>Reads the verdict of each output that exists.</summary>

@@ -86,7 +86,8 @@ internal sealed class LoneNode : INode, IStarter, ISystem, IAsyncDisposable
         Forget();
         Starts.Add(how);
         string[] arguments = ["--id", Id, "--data", _data, "--client-port", $"{_port}", "--peer-port", $"{_peerPort}"];
-        Process = new LoneProcess(new NodeProcess(await _launcher.StartAsync(NodeBinary.ToStart(FakeNode.Binary, arguments).With(_faketime)), _log, _data), _data);
+        Process = new LoneProcess(new NodeProcess(
+            await _launcher.StartAsync(NodeBinary.ToStart(FakeNode.Binary, arguments).With(_faketime)), _log, _data), _data);
     }
 
     public async Task<TimeSpan> BecomeReadyAsync(INode node, CancellationToken cancellation)

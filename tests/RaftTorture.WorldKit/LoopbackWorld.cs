@@ -45,7 +45,8 @@ internal sealed class LoopbackWorld : IWorld
         return Task.CompletedTask;
     }
 
-    public async Task<INodeProcess> LaunchAsync(NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation)
+    public async Task<INodeProcess> LaunchAsync(
+        NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation)
     {
         Versions.Add(isOtherVersion);
         var process = await _launcher.StartAsync(NodeBinary.ToStart(FakeNode.Binary, launch.Arguments));

@@ -29,7 +29,8 @@ internal sealed class MemoryWorld(IKernel kernel, bool isIdle = false, Action<IN
 
     public Task PrepareAsync(CancellationToken cancellation) => throw new NotSupportedException();
 
-    public Task<INodeProcess> LaunchAsync(NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation) =>
+    public Task<INodeProcess> LaunchAsync(
+        NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation) =>
         throw new NotSupportedException();
 
     public INodeDisk DiskOf(NodeEndpoint node) => throw new NotSupportedException();

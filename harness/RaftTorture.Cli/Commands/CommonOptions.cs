@@ -81,7 +81,8 @@ internal static class MutantOptions
 
     public static Option<string[]> Several() => new Flag<string[]>(MutantArgument.Flag, "ID", "Use only these mutants. Default: all.")
     {
-        Choices = Ids, AllowMultipleArgumentsPerToken = true,
+        Choices = Ids,
+        AllowMultipleArgumentsPerToken = true,
     };
 
     /// <summary>The named mutants, or all if none is named.</summary>

@@ -15,7 +15,9 @@ public static class MergeCommand
     {
         var parts = new Argument<string[]>("directories")
         {
-            HelpName = "DIR", Description = "The directories of the shards, in any order.", Arity = ArgumentArity.OneOrMore,
+            HelpName = "DIR",
+            Description = "The directories of the shards, in any order.",
+            Arity = ArgumentArity.OneOrMore,
         };
         var target = CommonOptions.WithDefault("--out", "DIR", "The directory for the merged results.", "merged");
         var trend = CommonOptions.Trend("none");

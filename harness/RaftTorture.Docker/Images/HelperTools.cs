@@ -16,7 +16,8 @@ internal static class HelperTools
     ];
 
     /// <summary>Optional programs, which are copied if they are installed. A fault that needs one reports it if it is missing.</summary>
-    private static readonly ImmutableArray<string> Useful = ["iptables-nft", "iptables-legacy", "strace", "sysctl", "blockdev", "truncate", "dd", "env", "cat", "sleep"];
+    private static readonly ImmutableArray<string> Useful =
+        ["iptables-nft", "iptables-legacy", "strace", "sysctl", "blockdev", "truncate", "dd", "env", "cat", "sleep"];
 
     /// <summary>Configuration files of these programs.</summary>
     private static readonly ImmutableArray<string> Settings = ["/etc/mke2fs.conf", "/etc/protocols", "/etc/services", "/etc/iproute2", "/usr/share/iproute2", "/usr/lib/tc"];

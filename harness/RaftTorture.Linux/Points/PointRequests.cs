@@ -30,7 +30,8 @@ internal sealed record WatchPoints(int Pid, string Directory, ImmutableArray<int
 /// <param name="Others">The data directories of all processes that are stopped as well, at the same moment.</param>
 /// <param name="Seed">Selects one of the points that the processes have passed, if the fault names none.</param>
 /// <returns>The id for <see cref="AwaitPoint"/>.</returns>
-internal sealed record ArmPoint(ImmutableArray<string> Directories, PointFault Strike, ImmutableArray<string> Others, long Seed = 0) : KernelQuery<int>
+internal sealed record ArmPoint(ImmutableArray<string> Directories, PointFault Strike, ImmutableArray<string> Others, long Seed = 0)
+    : KernelQuery<int>
 {
     protected override int Answer(KernelServices services) => services.Get<PointWatches>().Arm(this);
 }

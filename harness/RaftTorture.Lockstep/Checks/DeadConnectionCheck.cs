@@ -6,7 +6,10 @@ internal sealed class DeadConnectionCheck(Conductor c) : IClusterCheck
 {
     public static readonly CheckDefinition Definition = CheckDefinition.Optional(
         "dead-connection", "whether nodes replace a connection that has gone silent",
-        "A follower stayed behind until its silent connection was closed") with { Create = c => new DeadConnectionCheck(c) };
+        "A follower stayed behind until its silent connection was closed") with
+    {
+        Create = c => new DeadConnectionCheck(c),
+    };
 
     private string? _stuck;
 

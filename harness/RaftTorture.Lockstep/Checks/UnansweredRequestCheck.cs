@@ -8,7 +8,10 @@ internal sealed class UnansweredRequestCheck(Conductor c) : IClusterCheck
 {
     public static readonly CheckDefinition Definition = CheckDefinition.Optional(
         "unanswered-request", "whether every request gets an answer",
-        "A node never answered a request, although it had caught up") with { Create = c => new UnansweredRequestCheck(c) };
+        "A node never answered a request, although it had caught up") with
+    {
+        Create = c => new UnansweredRequestCheck(c),
+    };
 
     public void Observe(ClusterEvent clusterEvent)
     {

@@ -198,13 +198,19 @@ public sealed partial record Activity
     private static Activity OfSnapshot(string start, string description, Func<EpisodeRun, Member> node, int earlier) =>
         new("take-snapshot", start, Snapshot | PowerCut, description)
         {
-            Script = run => LogActivities.TakeSnapshot(run, node(run), earlier), Command = Commands.Snapshot, EndsWithRestart = true,
+            Script = run => LogActivities.TakeSnapshot(run, node(run), earlier),
+            Command = Commands.Snapshot,
+            EndsWithRestart = true,
         };
 
     private static Activity OfRecovery(string start, TriggerClass trigger, string description, Action<EpisodeRun> script) =>
         new("recovery", start, trigger, description)
         {
-            Script = script, Kind = Recovery, Prerequisites = Tracer, EndsWithRestart = true, Settings = Basic,
+            Script = script,
+            Kind = Recovery,
+            Prerequisites = Tracer,
+            EndsWithRestart = true,
+            Settings = Basic,
         };
 
     private static Activity OfMembers(string start, string description, Action<EpisodeRun> script) =>
@@ -213,6 +219,9 @@ public sealed partial record Activity
     private static Activity OfUptime(string start, string description, ActivitySettings settings, Action<Uptime> script) =>
         new("uptime", start, LongUptime | PowerCut, description)
         {
-            Script = run => script(new Uptime(run)), Kind = Scale, Prerequisites = Tracer, Settings = settings,
+            Script = run => script(new Uptime(run)),
+            Kind = Scale,
+            Prerequisites = Tracer,
+            Settings = settings,
         };
 }

@@ -14,7 +14,8 @@ namespace RaftTorture.Worlds.Faults;
 /// The fault is confirmed by the CPU time of the process, by how often it was found stopped, and by longer response times if the node
 /// itself answers the readiness check. A process that never runs is in effect paused, so that does not confirm the fault.
 /// </remarks>
-internal sealed class CpuInjector(IKernel kernel, IReadOnlyDictionary<string, INode> nodes, ISystem system, IStarter starter) : IInjector, IFaultReapplier
+internal sealed class CpuInjector(IKernel kernel, IReadOnlyDictionary<string, INode> nodes, ISystem system, IStarter starter)
+    : IInjector, IFaultReapplier
 {
     private const int WindowMs = 1_000;
     private const int Samples = 40;

@@ -92,8 +92,12 @@ internal sealed class MemberChanger(IReadOnlyDictionary<string, INode> nodes, Me
         cancellation,
         rules.Patience);
 
-    /// <summary>Adds a node again, first as a learner, then as a voter once it has caught up. Steps that are already done are skipped.</summary>
-    /// <remarks>Confirmed if a majority lists it as a voter, and it has applied everything that was committed when this was first observed.</remarks>
+    /// <summary>
+    /// Adds a node again, first as a learner, then as a voter once it has caught up. Steps that are already done are skipped.
+    /// </summary>
+    /// <remarks>
+    /// Confirmed if a majority lists it as a voter, and it has applied everything that was committed when this was first observed.
+    /// </remarks>
     public async Task<FaultEffect> GrowAsync(INode node, CancellationToken cancellation)
     {
         if (!node.IsRunning)
@@ -155,7 +159,8 @@ internal sealed class MemberChanger(IReadOnlyDictionary<string, INode> nodes, Me
             : ClusterStatus.ListsMembers(member) && member.Term == seen.Leader!.Term;
     }
 
-    private async Task<FaultEffect?> AskToGrowAsync(string node, ClusterStatus seen, AdminRequestRetry retry, CancellationToken cancellation)
+    private async Task<FaultEffect?> AskToGrowAsync(
+        string node, ClusterStatus seen, AdminRequestRetry retry, CancellationToken cancellation)
     {
         if (LeaderOf(seen, retry) is not { } leader)
             return null;
@@ -171,7 +176,8 @@ internal sealed class MemberChanger(IReadOnlyDictionary<string, INode> nodes, Me
         return null;
     }
 
-    private static FaultEffect? WhenCaughtUp(string node, NodeStatusDto? back, long target, IReadOnlyList<string> majority, AdminRequestRetry retry)
+    private static FaultEffect? WhenCaughtUp(
+        string node, NodeStatusDto? back, long target, IReadOnlyList<string> majority, AdminRequestRetry retry)
     {
         var voter = $"{node} is a voter according to {Names(majority)}";
         retry.ReportProgress(

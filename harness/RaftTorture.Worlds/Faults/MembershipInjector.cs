@@ -54,7 +54,9 @@ internal sealed class MembershipInjector(
         return back with { Evidence = $"{(back.Confirmed ? "replaced: " : "")}{left.Evidence}; its disk was emptied; {back.Evidence}" };
     }
 
-    /// <summary>Whether a node works without a replacement: it is a voter, and soon applies everything that was committed at the time of the call.</summary>
+    /// <summary>
+    /// Whether a node works without a replacement: it is a voter, and soon applies everything that was committed at the time of the call.
+    /// </summary>
     public async Task<FaultEffect> HasCaughtUpAsync(INode node, CancellationToken cancellation)
     {
         var target = (await StatusAsync(cancellation)).HighestCommit;

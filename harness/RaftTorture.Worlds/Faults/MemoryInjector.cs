@@ -51,7 +51,8 @@ internal sealed class MemoryInjector(IWorld world, IReadOnlyDictionary<string, I
         }
     }
 
-    private async Task<LimitResult> LimitAsync(INode node, INodeProcess process, MemoryReading first, int percent, CancellationToken cancellation)
+    private async Task<LimitResult> LimitAsync(
+        INode node, INodeProcess process, MemoryReading first, int percent, CancellationToken cancellation)
     {
         var before = await LookAsync(node, process, first, cancellation);
         var bytes = before.UsedBytes * percent / 100;
@@ -68,7 +69,8 @@ internal sealed class MemoryInjector(IWorld world, IReadOnlyDictionary<string, I
         return await EffectAsync(node, process, before with { OomKills = first.OomKills }, bytes, cancellation);
     }
 
-    private async Task<LimitResult> EffectAsync(INode node, INodeProcess process, MemoryReading before, long bytes, CancellationToken cancellation)
+    private async Task<LimitResult> EffectAsync(
+        INode node, INodeProcess process, MemoryReading before, long bytes, CancellationToken cancellation)
     {
         var (start, seen, pressure) = (Stopwatch.GetTimestamp(), before, new MemoryPressure(before));
         do

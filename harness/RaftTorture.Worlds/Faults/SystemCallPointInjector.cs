@@ -99,7 +99,8 @@ internal sealed class SystemCallPointInjector(InjectorContext context) : IInject
     /// <summary>
     /// Completes a fault whose point was reached: for a kill or a power cut, it crashes the nodes that were stopped there.
     /// </summary>
-    private async Task<FaultEffect> EndAsync(Fault.StrikePoint fault, INode[] nodes, INode first, PointReached reached, CancellationToken cancellation)
+    private async Task<FaultEffect> EndAsync(
+        Fault.StrikePoint fault, INode[] nodes, INode first, PointReached reached, CancellationToken cancellation)
     {
         var struck = fault.HitsAll ? nodes : [first];
         (_later, _crashedLater) = (fault.Strike.HitsAllLater ? fault.Strike : null, []);

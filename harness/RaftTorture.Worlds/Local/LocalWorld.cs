@@ -123,7 +123,8 @@ internal sealed class LocalWorld(ClusterSetup setup) : IWorld
             Directory.CreateDirectory(endpoint.DataDirectory);
     }
 
-    public async Task<INodeProcess> LaunchAsync(NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation)
+    public async Task<INodeProcess> LaunchAsync(
+        NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation)
     {
         var watched = SeccompLaunch.Of(setup);
         string[] command = [.. OwnSession, .. IsOfOthers ? Tie : [], .. launch.InstalledProgram, .. launch.Arguments];
@@ -154,8 +155,9 @@ internal sealed class LocalWorld(ClusterSetup setup) : IWorld
         {
             foreach (var started in _processes.Values.Where(started => started.IsAlive))
                 Signal.Kill.SendTo(started.Pid);
-            foreach (var pid in IsOfOthers ? KernelFiles.ListProcesses().Where(HasMark) : [])
+            foreach (var pid in IsOfOthers && OperatingSystem.IsLinux() ? KernelFiles.ListProcesses().Where(HasMark) : [])
                 Signal.Kill.SendTo(pid);
+            await Task.WhenAll(_processes.Values.Select(started => started.Ended));
             _greetings?.Dispose();
             if (_network is not null)
                 await _network.DisposeAsync();

@@ -101,7 +101,8 @@ internal sealed class NetnsWorld : IWorld
     /// The node runs in its own session, because Ctrl-C is meant for the harness and would end other systems' nodes. Each program in the command replaces the
     /// previous one (execve), so the started process becomes the node.
     /// </remarks>
-    public async Task<INodeProcess> LaunchAsync(NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation)
+    public async Task<INodeProcess> LaunchAsync(
+        NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation)
     {
         var place = _network.NamespaceOf(node.Node);
         await _disks[node.Node].OpenAsync(cancellation);

@@ -14,7 +14,8 @@ namespace RaftTorture.Worlds.Network;
 /// <param name="peerPort">The port on which nodes accept requests of their peers.</param>
 /// <param name="seed">Seed for packet faults.</param>
 /// <param name="latency">The latency of every link. Faults add to it.</param>
-internal sealed class KernelNetwork(IKernel kernel, IReadOnlyDictionary<string, INode> nodes, int peerPort, long seed, LinkLatency latency = default)
+internal sealed class KernelNetwork(
+    IKernel kernel, IReadOnlyDictionary<string, INode> nodes, int peerPort, long seed, LinkLatency latency = default)
 {
     public ImmutableArray<Link> Links { get; } = LinksBetween([.. nodes.Keys.Order(StringComparer.Ordinal)]);
 

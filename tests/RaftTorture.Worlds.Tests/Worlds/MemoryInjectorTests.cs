@@ -50,7 +50,8 @@ public sealed class MemoryInjectorTests
         await Eventually.IsTrue(() => MemoryHierarchy.Find()!.GroupOf(node.Process.Pid)!.Look().UsedBytes > 4 << 20, "it has taken some memory");
         await over.CancelAsync();
         await asking;
-        var effect = await new MemoryInjector(new MemoryWorld(kernel), node.Alone, node).ApplyAsync(new Fault.SqueezeMemory([node.Id], 10), default);
+        var effect =
+            await new MemoryInjector(new MemoryWorld(kernel), node.Alone, node).ApplyAsync(new Fault.SqueezeMemory([node.Id], 10), default);
         TestContext.Out.WriteLine(effect.Evidence);
         Assert.That(effect.Confirmed, Is.True, effect.Evidence);
     }
@@ -84,7 +85,8 @@ public sealed class MemoryInjectorTests
         await using var node = await LoneNode.StartAsync();
         var killed = node.Process!.Pid;
         var world = new MemoryWorld(kernel, refuseToLift: process => Signal.Kill.SendTo(process.Pid));
-        var effect = await new MemoryInjector(world, node.Alone, node).ApplyAsync(new Fault.ReleaseMemory([node.Id]), CancellationToken.None);
+        var effect =
+            await new MemoryInjector(world, node.Alone, node).ApplyAsync(new Fault.ReleaseMemory([node.Id]), CancellationToken.None);
         Assert.That((effect.Confirmed, node.Process.IsAlive, node.Process.Pid == killed), Is.EqualTo((true, true, false)), effect.Evidence);
         Assert.That(effect.Evidence, Does.Contain("was down (ended with code 137)"));
     }

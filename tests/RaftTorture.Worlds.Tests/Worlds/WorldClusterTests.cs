@@ -34,7 +34,8 @@ public sealed class WorldClusterTests
         Assert.That(IsOther(story.World.Lives[^1]));
         Assert.That(story.World.Versions, Has.None.True, "the world need not know of versions");
 
-        static bool IsOther(INodeProcess process) => process.IsAlive && File.ReadAllText($"/proc/{process.Pid}/cmdline").Contains("--other");
+        static bool IsOther(INodeProcess process) =>
+            process.IsAlive && File.ReadAllText($"/proc/{process.Pid}/cmdline").Contains("--other");
     }
 
     [Test]
