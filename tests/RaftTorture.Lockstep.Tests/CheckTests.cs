@@ -213,7 +213,7 @@ internal sealed class CheckTests
 
         var (verdict, trial, _) = RunEpisodes(system, "catch-up/behind: timeouts at message 1", slow);
 
-        Assert.That((verdict.Validity, trial.Conductor.WhyInconclusive is null), Is.EqualTo((validity, false)), verdict.Summary);
+        Assert.That((verdict.Validity, trial.Conductor.WhyInconclusive is null), Is.EqualTo((validity, !helps)), verdict.Summary);
     }
 
     [Test]

@@ -30,6 +30,9 @@ internal sealed class StallCheck(Conductor c)
 
     /// <summary>How long the wait had lasted when the wall clocks were synchronized; null before that.</summary>
     private long? _synchronizedAtNs;
+
+    /// <summary>The reason that this check has given for an inconclusive test; null for none.</summary>
+    private string? _doubt;
     /// <param name="sinceHealNs">How long the nodes have waited on their clocks since the last fault was healed.</param>
     /// <exception cref="FindingException">The limit is reached.</exception>
     public void Check(Deadline wait, long sinceHealNs, Member[] nodes, Func<string> whatFailed)
@@ -57,6 +60,8 @@ internal sealed class StallCheck(Conductor c)
 
         if (!isConfirmed && WaitsWithEqualWallClocks(sinceHealNs, whatFailed))
             return;
+        if (c.WhyInconclusive == _doubt)
+            c.WhyInconclusive = null; // The wall clocks were not the cause, and the caller may allow the stall.
         var but = c.Links.HasAny ? $" except between {Names(c.Links.Ends)}" : "";
         var traffic = nodes.Length > 1 && c.Others(nodes).Length > 0 ? $"all traffic between {Names(nodes)}" : "all traffic";
         var message = $"{whatFailed()}, even after {wait.TickedNs / 1e9:0} s on the nodes' clocks, with {traffic} delivered{but}";
@@ -82,7 +87,7 @@ internal sealed class StallCheck(Conductor c)
         if (hasDrift && _synchronizedAtNs is null)
         {
             var drift = $"the harness had moved the wall clocks {c.Supervisor.ClockDriftNs / 1e9:0} s apart";
-            c.WhyInconclusive ??= $"{whatFailed()} while {drift}. {ClockDriftControl.Advice}";
+            c.WhyInconclusive ??= _doubt = $"{whatFailed()} while {drift}. {ClockDriftControl.Advice}";
             c.Cluster.Nodes.SynchronizeWallClocks();
             _synchronizedAtNs = sinceHealNs;
         }
