@@ -41,6 +41,18 @@ public class FuzzTests : SweepFixture
             File.ReadAllText(Path.Combine(late.RunDirectory, "findings", $"{id}.md")), Does.Match(@"(?s)fsync raft\.jsonl.*===== KILL -9"));
     }
 
+    [Test]
+    public async Task A_failure_that_a_node_only_logs_is_blamed_on_the_episode_in_which_it_was_logged()
+    {
+        var system = TinyRaft(("def do_PUT(self):", "def do_PUT(self):\n        print('panic: no writer', flush=True)"));
+        string[] search = ["--activity", "catch-up/behind", "--stop-at-violation", "--jobs", "1", "--time-limit", "120"];
+        using var run = TortureRun.StartFuzz([], ["--system", system, .. search]);
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That((exitCode, Fact(run, "catch-up/behind", "trials")), Is.EqualTo((1, "1")), output + error);
+    }
+
     [Test, Slow]
     public async Task A_node_that_opens_its_port_and_exits_before_it_has_served_failed_to_restart()
     {

@@ -50,6 +50,25 @@ internal sealed class CostlyStartTests
     }
 
     [Test]
+    public void A_logged_failure_ends_its_cluster_unless_it_has_ended_several()
+    {
+        var system = Plain with { StartSeconds = 2, LoggedFailures = ["crash-panic"] };
+        var search = new FuzzSearch(Three, new EpisodeSearch(Activity.Select(["catch-up"]), seed: 1));
+        var totals = new List<long>();
+
+        MemoryCluster.Sweep(search, _ => system, system.Measure(), IsOver, elapsedShare: 0);
+
+        Assert.That(totals[..^1], Is.EqualTo(Enumerable.Range(1, FuzzSearch.MaxEndsOfLoggedFailure)));
+        Assert.That(totals[^1] - totals[^2], Is.GreaterThan(1));
+
+        bool IsOver(SweepTrial trial, Verdict verdict)
+        {
+            totals.Add(search.Episodes.Episodes);
+            return totals.Count > FuzzSearch.MaxEndsOfLoggedFailure;
+        }
+    }
+
+    [Test]
     public void A_failure_on_a_reused_cluster_is_still_confirmed_on_a_new_one()
     {
         var (search, plans) = RunRules(Plain.With("Q03") with { StartSeconds = 2 }, "durable-term", "first-read");

@@ -86,6 +86,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public IReadOnlyList<HistoryEvent> History => _history;
 
+    public IEnumerable<string> LoggedFailures => _system.LoggedFailures;
+
     /// <summary>The nodes that have lost power.</summary>
     public IEnumerable<string> PowerCuts => _nodes.Values.Where(node => node.HasLostPower).Select(node => node.Name);
 

@@ -545,6 +545,9 @@ internal sealed record MemorySystem(string Name)
     /// <summary>The time limit ends the trial when a node's clock has reached this time.</summary>
     public long? TimeIsUpAtMs { get; init; }
 
+    /// <summary>The failures that the nodes log in every test.</summary>
+    public IReadOnlyList<string> LoggedFailures { get; init; } = [];
+
     /// <summary>What a node uses; null for nothing.</summary>
     public Func<MemoryNode, ResourceSample>? Usage { get; init; }
 

@@ -79,6 +79,9 @@ internal interface ILockstepCluster
     /// <summary>The clients' requests and responses so far.</summary>
     IReadOnlyList<HistoryEvent> History { get; }
 
+    /// <summary>Identifies each failure that a node has logged so far. The verdict is computed later, from the whole logs.</summary>
+    IEnumerable<string> LoggedFailures { get; }
+
     /// <summary>Reads a node's status. Returns null if the node does not answer.</summary>
     RoleReport? AskRole(string node);
 

@@ -29,6 +29,9 @@ internal sealed class FuzzSearch(
     /// <summary>How many failures may wait for replays, and how many inconclusive trials are kept. Each has files on the disk.</summary>
     private const int MaxBacklog = 24;
 
+    /// <summary>How many trials one logged failure may end early. Nodes may log it all the time, as with a known data race.</summary>
+    internal const int MaxEndsOfLoggedFailure = 5;
+
     /// <summary>The entries that only add to a count. A night has thousands of them, and its ledger is read after each trial.</summary>
     private readonly Dictionary<TestResult, int> _counts = [];
 
@@ -45,6 +48,7 @@ internal sealed class FuzzSearch(
         [.. (replays ?? []).Where(known => compared?.HasFailed(known) is true).Select(known => new BaselineComparison(known))];
 
     private readonly Dictionary<string, (string Trial, int Repeats)> _inconclusive = [];
+    private readonly Dictionary<string, int> _endsOfLoggedFailures = [];
     private readonly Queue<Episode> _repeats = new();
     private readonly HashSet<string> _stalls = [], _completed = [];
     private readonly ShrinkBudget _budget = new();
@@ -243,6 +247,15 @@ internal sealed class FuzzSearch(
         return !IsOutOfTime && !mustShrink && !mustStop;
     }
 
+    /// <summary>Whether a trial ends because a node has logged a failure. Otherwise a later episode would be blamed for it.</summary>
+    private bool EndsAtLoggedFailure(ILockstepCluster cluster)
+    {
+        var rare = cluster.LoggedFailures.Where(id => _endsOfLoggedFailures.GetValueOrDefault(id) < MaxEndsOfLoggedFailure).ToList();
+        foreach (var id in rare)
+            _endsOfLoggedFailures[id] = _endsOfLoggedFailures.GetValueOrDefault(id) + 1;
+        return rare is not [];
+    }
+
     private TestResult EntryOf(TestResult entry, FailureShrinker failure)
     {
         if (!HasBaseline && Triage.DoubtAbout(failure) is { } other)
@@ -288,7 +301,8 @@ internal sealed class FuzzSearch(
             Episode? next = null;
             Enter(share =>
             {
-                next = episodes.Continue(batch, last, trial!.Conductor, mayGoOn: MaySearch(share) && !IsPaused);
+                var mayGoOn = MaySearch(share) && !IsPaused && !EndsAtLoggedFailure(trial!.Conductor.Cluster);
+                next = episodes.Continue(batch, last, trial!.Conductor, mayGoOn);
                 trial.Conductor.KnownStalls = [.. _stalls];
             });
             return next;

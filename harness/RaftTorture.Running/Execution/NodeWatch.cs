@@ -76,7 +76,7 @@ internal sealed class NodeWatch
         if (_checkLine is not null && _finding is null)
         {
             var number = _lineCounts.AddOrUpdate(node, 1, (_, count) => count + 1);
-            var logged = new LogLine(node, number, _journal.Clock.NowNs, Secrets.Known.OmitFrom(line), _cluster.MayFail(node));
+            var logged = new LogLine(node, number, _journal.Clock.NowNs, Secrets.Known.OmitFrom(line), _cluster.IsExcused(node, line));
             if (_checkLine(logged with { Original = line }) is { } failure)
                 _finding = failure;
         }
