@@ -127,7 +127,10 @@ public static partial class CommandLine
     /// <summary>A hidden command that executes the harness's requests in the helper container or in other namespaces.</summary>
     private static Command CreateAgent()
     {
-        var command = new Command("agent", "Serve a harness on standard input and output, and undo everything at the end.") { Hidden = true };
+        var command = new Command("agent", "Serve a harness on standard input and output, and undo everything at the end.")
+        {
+            Hidden = true,
+        };
         command.SetAction(async (_, _) => await AgentHost.ServeAsync() ? ExitCode.Valid : ExitCode.InternalError);
         return command;
     }

@@ -66,7 +66,8 @@ internal sealed class CycleWords(TransactionTable table, VersionOrders versions)
             case Dependency.Session:
                 return $"{from} came before {to}";
             case Dependency.WriteRead:
-                var read = table.OperationsOf(step.To).First(operation => IsRead(operation) && Source(operation) is not TransactionTable.None and var source && table.TransactionOf[source] == step.From);
+                var read = table.OperationsOf(step.To).Where(IsRead)
+                    .First(each => Source(each) is not TransactionTable.None and var source && table.TransactionOf[source] == step.From);
                 return $"{to} read {TransactionWords.Value(table, Source(read))} from {TransactionWords.Key(table, read)}, which {from} had {TransactionWords.Written(table)}";
             case Dependency.ReadWrite:
                 var (missing, next) = Missed(step.From, step.To);

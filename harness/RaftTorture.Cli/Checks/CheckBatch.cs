@@ -114,7 +114,14 @@ internal static class HistoryReport
     /// <param name="command">The command that checks it again.</param>
     public static string Render(CheckedFile file, IReadOnlyList<HistoryEvent> events, string command)
     {
-        var plan = new Plan { Seed = 0, Name = Path.GetFileName(file.Target.Path), Workload = $"{file.Model?.Words}", Nodes = [], Concurrency = ClientsOf(events) };
+        var plan = new Plan
+        {
+            Seed = 0,
+            Name = Path.GetFileName(file.Target.Path),
+            Workload = $"{file.Model?.Words}",
+            Nodes = [],
+            Concurrency = ClientsOf(events),
+        };
         return HtmlReport.Render(new RunRecord(
             plan,
             [.. events],
@@ -122,7 +129,10 @@ internal static class HistoryReport
             [],
             [],
             file.Verdict!,
-            [new("history", file.Target.Path), new("format", file.FormatWords), new("meaning", $"{file.Meaning?.Words}"), new(RepeatCommand.EnvironmentName, command)]));
+            [
+                new("history", file.Target.Path), new("format", file.FormatWords), new("meaning", $"{file.Meaning?.Words}"),
+                new(RepeatCommand.EnvironmentName, command),
+            ]));
     }
 
     /// <summary>

@@ -86,7 +86,8 @@ internal static class MutantOptions
     };
 
     /// <summary>The named mutants, or all if none is named.</summary>
-    public static IEnumerable<Mutant> Among(string[]? ids) => ids is null or [] ? MutantCatalog.All : MutantCatalog.All.Where(mutant => ids.Contains(mutant.Id));
+    public static IEnumerable<Mutant> Among(string[]? ids) =>
+        ids is null or [] ? MutantCatalog.All : MutantCatalog.All.Where(mutant => ids.Contains(mutant.Id));
 
     private static IEnumerable<string> Ids => MutantCatalog.All.Select(each => each.Id);
 }

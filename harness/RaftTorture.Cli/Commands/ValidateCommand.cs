@@ -49,7 +49,11 @@ public sealed class ValidateCommand
     internal static Command CreateMethod()
     {
         var path = new Argument<string>("directory");
-        var command = new Command(MethodCommand, "Run the validation case that is stored in a directory.") { Arguments = { path }, Hidden = true };
+        var command = new Command(MethodCommand, "Run the validation case that is stored in a directory.")
+        {
+            Arguments = { path },
+            Hidden = true,
+        };
         command.SetAction(async parsed =>
         {
             var files = RunDirectory.Open(parsed.GetRequiredValue(path));

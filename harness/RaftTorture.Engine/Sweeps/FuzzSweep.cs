@@ -101,7 +101,7 @@ internal sealed class FuzzSweep : Sweep
     private Occurrence OccurrenceOf(FailureShrinker finding)
     {
         var (failure, reproducer, (runs, failures)) = (finding.Failure, finding.Reproducer, finding.Repeated);
-        var all = AllOf(finding);
+        var alongside = AllOf(finding).Select(each => each.Companions.Select(Triage.IdOf)).Aggregate(Enumerable.Intersect).ToList();
         var plan = Search.PlanOf(reproducer, failure.SnapshotThreshold) with
         {
             TimeLimitSeconds = PlanDefaults.TimeLimitSeconds(Plan),
@@ -110,8 +110,7 @@ internal sealed class FuzzSweep : Sweep
         var place = Occurrence.At($"{reproducer[^1]}", FolderOf(failure.Trial), (Template with { Plan = plan }).Repeat) with
         {
             Id = Triage.IdOf(finding),
-            Alongside = all.Select(each => each.Companions.Select(Triage.IdOf)).Aggregate(Enumerable.Intersect)
-                .ToList() is [_, ..] ids ? ids : null,
+            Alongside = alongside is [] ? null : alongside,
             Rate = runs > 0 ? new(failures, runs) : null,
         };
         var steps = StepSearch.Describe(reproducer, failure.Steps.TakeLast(reproducer.Length));
@@ -120,12 +119,18 @@ internal sealed class FuzzSweep : Sweep
     }
 
     /// <summary>Returns all failures that have the same id as this one.</summary>
-    private List<FailureShrinker> AllOf(FailureShrinker finding) =>
-        Triage.IdOf(finding) is var id ? [.. Triage.All.Where(e => Triage.IdOf(e) == id)] : [];
+    private List<FailureShrinker> AllOf(FailureShrinker finding)
+    {
+        var id = Triage.IdOf(finding);
+        return [.. Triage.All.Where(each => Triage.IdOf(each) == id)];
+    }
 
     private FuzzRow RowOf(FailureShrinker finding)
     {
-        var (seen, kept, episodes, all) = (OccurrenceOf(finding), Kept(finding.Failure.Trial), finding.Reproducer, AllOf(finding));
+        var seen = OccurrenceOf(finding);
+        var kept = Kept(finding.Failure.Trial);
+        var episodes = finding.Reproducer;
+        var all = AllOf(finding);
         var others = TrialFailure.AllIn(kept.Verdict, episodes[^1]).Where(each => each.Id != finding.Symptom).Select(Story.Describe)
             .ToList();
         var activities = string.Join(", ", all.Select(each => each.First.Episodes[^1].Activity).Distinct());
@@ -148,21 +153,7 @@ internal sealed class FuzzSweep : Sweep
 
     private FuzzRow RowOf(ActivityTally tally, Ledger ledger)
     {
-        var sequences = English.Count(tally.Combinations, "random sequence");
-        var counts = tally.Activity.IsWalk ? sequences
-            : tally.Activity.TestsScale ? $"{tally.Summary}"
-            : $"{English.Count(tally.Steps.Length, "step")}, {CoverageOf([tally])}"
-            + (tally.Combinations > 0 ? $", {sequences}" : "")
-            + (tally.IsGivenUp ? $"; then its setup kept failing: {tally.WhyNot}" : "");
-        var (state, why) =
-            tally is { Failures: > 0, Activity.TestsScale: true } ? (FuzzState.Failed, "it ended in a finding")
-            : tally is { Failures: > 0, Steps.IsEmpty: true } ? (FuzzState.Failed, "it failed before faults could be tried at its steps")
-            : tally.Failures > 0 ? (FuzzState.Failed, $"{counts}; {tally.Failures} failed")
-            : ledger.InconclusiveOf(tally.Activity.Id).FirstOrDefault()?.Outcome is TrialOutcome.Inconclusive open
-                ? (FuzzState.NotTested, $"no result for {open.Why}")
-            : tally.IsUntestable ? (FuzzState.Untestable, WhyUntestable(Method.Fuzz, tally.Activity.Id, $"{tally.WhyNot}"))
-            : ledger.IsDecided(tally.Activity.Id) ? (FuzzState.Passed, counts)
-            : (FuzzState.NotTested, tally.WhyNot is { } whyNot ? RuleOutcome.WithBlocker(whyNot, tally.Blocker) : WhyNotRun);
+        var (state, why) = StateOf(tally, ledger);
         var hits = tally.Tried.ToLookup(each => each.Kind.Name);
         return new FuzzRow(tally.Activity.Id, state, why)
         {
@@ -170,6 +161,39 @@ internal sealed class FuzzSweep : Sweep
             IsPartial = tally.Classes.Any(each => !each.IsCovered),
             Accidents = tally.Faults.Select(each => each.Kind.Name).Distinct().ToDictionary(name => name, name => hits[name].Count()),
         };
+    }
+
+    private (FuzzState State, string Why) StateOf(ActivityTally tally, Ledger ledger)
+    {
+        var id = tally.Activity.Id;
+        if (tally.Failures > 0)
+            return (FuzzState.Failed, DescribeFailures(tally));
+        if (ledger.InconclusiveOf(id).FirstOrDefault()?.Outcome is TrialOutcome.Inconclusive open)
+            return (FuzzState.NotTested, $"no result for {open.Why}");
+        if (tally.IsUntestable)
+            return (FuzzState.Untestable, WhyUntestable(Method.Fuzz, id, $"{tally.WhyNot}"));
+        if (ledger.IsDecided(id))
+            return (FuzzState.Passed, CountsOf(tally));
+        return (FuzzState.NotTested, tally.WhyNot is { } why ? RuleOutcome.WithBlocker(why, tally.Blocker) : WhyNotRun);
+    }
+
+    private static string DescribeFailures(ActivityTally tally) => tally switch
+    {
+        { Activity.TestsScale: true } => "it ended in a finding",
+        { Steps.IsEmpty: true } => "it failed before faults could be tried at its steps",
+        _ => $"{CountsOf(tally)}; {tally.Failures} failed",
+    };
+
+    private static string CountsOf(ActivityTally tally)
+    {
+        var sequences = English.Count(tally.Combinations, "random sequence");
+        if (tally.Activity.IsWalk)
+            return sequences;
+        if (tally.Activity.TestsScale)
+            return $"{tally.Summary}";
+        var random = tally.Combinations > 0 ? $", {sequences}" : "";
+        var givenUp = tally.IsGivenUp ? $"; then its setup kept failing: {tally.WhyNot}" : "";
+        return $"{English.Count(tally.Steps.Length, "step")}, {CoverageOf([tally])}{random}{givenUp}";
     }
 
     private static ClassCoverage CoverageOf(IEnumerable<ActivityTally> tallies) =>

@@ -72,14 +72,19 @@ internal sealed class RuleSweep : Sweep
 
     private int Count(RuleState state) => Search.Tallies.Count(tally => Search.OutcomeOf(tally)?.State == state);
 
-    private RuleOutcome OutcomeOf(RuleTally tally, Ledger ledger) =>
-        !(Search.OutcomeOf(tally)?.State > RuleState.Held)
-        && ledger.InconclusiveOf(tally.Rule.Name).FirstOrDefault()?.Outcome is TrialOutcome.Inconclusive open
-            ? new(RuleState.NotTested, $"no result: {open.Why}")
-        : Search.OutcomeOf(tally) is { State: RuleState.Untestable } lack
-            ? lack with { Why = WhyUntestable(Method.Rules, tally.Rule.Name, lack.Why) }
-        : Search.OutcomeOf(tally) is { } outcome ? outcome with { Why = RuleOutcome.WithBlocker(outcome.Why, outcome.Blocker) }
-        : new(RuleState.NotTested, WhyNotRun);
+    private RuleOutcome OutcomeOf(RuleTally tally, Ledger ledger)
+    {
+        var outcome = Search.OutcomeOf(tally);
+        var hasFailed = outcome?.State > RuleState.Held;
+        if (!hasFailed && ledger.InconclusiveOf(tally.Rule.Name).FirstOrDefault()?.Outcome is TrialOutcome.Inconclusive open)
+            return new(RuleState.NotTested, $"no result: {open.Why}");
+        return outcome switch
+        {
+            null => new(RuleState.NotTested, WhyNotRun),
+            { State: RuleState.Untestable } => outcome with { Why = WhyUntestable(Method.Rules, tally.Rule.Name, outcome.Why) },
+            _ => outcome with { Why = RuleOutcome.WithBlocker(outcome.Why, outcome.Blocker) },
+        };
+    }
 
     private Occurrence OccurrenceOf(RuleFailure each)
     {
@@ -103,11 +108,12 @@ internal sealed class RuleSweep : Sweep
     }
 
     /// <summary>Returns the command that tests a rule again. For a reused cluster, it also repeats the earlier tests.</summary>
-    private string RepeatOf(Rule rule, string trial) => (Template with
+    private string RepeatOf(Rule rule, string trial)
     {
-        Plan = Kept(trial).Plan is { AfterRules: not null } reused ? reused
-            : Plan with { Rules = [rule.Name], StopAtViolation = false, WriteBack = Kept(trial).Plan.WriteBack },
-    }).Repeat;
+        var ran = Kept(trial).Plan;
+        var alone = Plan with { Rules = [rule.Name], StopAtViolation = false, WriteBack = ran.WriteBack };
+        return (Template with { Plan = ran.AfterRules is null ? alone : ran }).Repeat;
+    }
 
     /// <summary>Builds the row of a rule, which shows the timeline of one failure and lists the other failures.</summary>
     private RuleRow RowOf(RuleTally tally, Ledger ledger)

@@ -180,9 +180,9 @@ public abstract class Sweep
         await SuperviseAsync(WorkInAllJobsAsync(), stop);
         if (!Profile.IsMeasured && _first is { StartFailure: not null })
             return Finish(_first.Record.Verdict) with { StartFailure = _first.StartFailure };
-        (IsCutShort, WhyNotRun) = stop.IsCancellationRequested || Search.IsOutOfTime
-            ? (true, WhyStopped())
-            : (false, $"no test reached its scenario{(_whyUnmeasured is { } why ? $": {why}" : "")}");
+        var cause = _whyUnmeasured is { } why ? $": {why}" : "";
+        IsCutShort = stop.IsCancellationRequested || Search.IsOutOfTime;
+        WhyNotRun = IsCutShort ? WhyStopped() : $"no test reached its scenario{cause}";
         return Finish(Decide());
 
         string WhyStopped() => interrupt.IsCancellationRequested ? "interrupted"
@@ -255,17 +255,14 @@ public abstract class Sweep
         var verdict = Conclude(ledger);
         var skipped = ledger.SkippedChecks()
             .Select(each => $"{English.Count(each.Count, "test")} did not check {each.Check.Check}, because {each.Check.Why}");
-        KeyValuePair<string, string>[] facts =
-        [
-            .. skipped.Any() ? [new(RuleOutcome.NotChecked, string.Join("; ", skipped))] : Array.Empty<KeyValuePair<string, string>>(),
-            .. ledger.Warnings.Select(warning => KeyValuePair.Create(RuleOutcome.Warning, warning.Describe(Audience))),
-        ];
+        KeyValuePair<string, string>[] notChecked = skipped.Any() ? [new(RuleOutcome.NotChecked, string.Join("; ", skipped))] : [];
+        var warnings = ledger.Warnings.Select(warning => KeyValuePair.Create(RuleOutcome.Warning, warning.Describe(Audience)));
         var validity = ledger.Decide(requiresPrerequisites: AreNamed);
         if (validity == Validity.Unknown && ledger.AbandonedChecks.FirstOrDefault() is { } abandoned)
             verdict = verdict with { Summary = $"{verdict.Summary}; {Ledger.Describe(abandoned)}" };
         if (_storeProblem is not null && validity != Validity.Invalid)
             (validity, verdict) = (Validity.Unknown, verdict with { Summary = _storeProblem });
-        return verdict with { Validity = validity, Facts = [.. verdict.Facts, .. facts] };
+        return verdict with { Validity = validity, Facts = [.. verdict.Facts, .. notChecked, .. warnings] };
     }
 
     private void FollowOrders()

@@ -64,8 +64,9 @@ internal sealed record TrySkew : KernelRequest<Ability>
         var skews = services.Get<SkewedProcesses>();
         var skew = await skews.SetAsync(trial.Id, static ended => ended with { WallOffsetNs = -ClockSkew.NsPerMs }, cancellation);
         await skews.ResetAsync(trial.Id, cancellation);
+        var tookMs = Stopwatch.GetElapsedTime(start).TotalMilliseconds;
         return skew is { IsPatched: true, WallOffsetMs: -1 }
-            ? new Ability(true, $"per process, through its vDSO: patched and reset one in {Stopwatch.GetElapsedTime(start).TotalMilliseconds:0.0} ms")
+            ? new Ability(true, $"per process, through its vDSO: patched and reset one in {tookMs:0.0} ms")
             : Ability.Missing($"a patched process did not keep its clock error: {skew}", ClockAbility.Fallback);
     }
 }

@@ -66,7 +66,8 @@ public sealed class LeaderCompleteness : Invariant
     }
 
     /// <summary>
-    /// A candidate may win its election after a later term has already committed entries. Only entries committed in earlier terms are required.
+    /// A candidate may win its election after a later term has already committed entries. Only entries committed in earlier terms are
+    /// required.
     /// </summary>
     private Entry? Missing(NodeView leader) =>
         _ledger.Committed.FirstOrDefault(committed => committed.CommittedIn < leader.Term && !leader.Holds(committed.Entry)).Entry;

@@ -42,7 +42,8 @@ internal sealed class KernelPacketInjector(KernelNetwork network) : IInjector
         var counts = await network.CountPacketsAsync(cancellation);
         return new FaultEffect(
             observation.IsSeen,
-            $"applied in {tookMs:0.0} ms; {Places(measurable, packet)}, one way {before.Total.MedianMs:0.0} > {observation.Sparse.MedianMs:0.0} ms: {observation}; "
+            $"applied in {tookMs:0.0} ms; {Places(measurable, packet)}, "
+            + $"one way {before.Total.MedianMs:0.0} > {observation.Sparse.MedianMs:0.0} ms: {observation}; "
             + $"{counts.Seen} packets shaped, {counts.Lost} of them lost, probes among them")
         {
             AppliedAt = appliedAt,

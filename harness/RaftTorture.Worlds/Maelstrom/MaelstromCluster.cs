@@ -187,9 +187,10 @@ public sealed class MaelstromCluster : ICluster
             await Task.Delay(Pause, cancellation);
         }
 
+        var error = (last as Completion.Fail)?.Error ?? (last as Completion.Unknown)?.Error;
         throw new ClusterException(
             $"all nodes are up, but none answered a client's {_rpcs.Probe.F} within {_setup.ReadyTimeout.TotalSeconds} s: "
-            + string.Join("; ", [(last as Completion.Fail)?.Error ?? (last as Completion.Unknown)?.Error, .. Notices, _nodes.Values.First().Log.Tail]));
+            + string.Join("; ", [error, .. Notices, _nodes.Values.First().Log.Tail]));
     }
 
     private Action<Message> LoggerFor(string what, string word) =>

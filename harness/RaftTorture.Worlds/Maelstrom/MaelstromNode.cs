@@ -160,7 +160,8 @@ internal sealed class MaelstromNode : INode, IDisposable
     }
 
     /// <summary>Everything that may explain why the node does not answer.</summary>
-    private string Hints => string.Join("; ", [.. _mistakes.Of(Id).Append(Unfinished).OfType<string>().Select(mistake => $"it {mistake}"), Log.Tail]);
+    private string Hints =>
+        string.Join("; ", [.. _mistakes.Of(Id).Append(Unfinished).OfType<string>().Select(mistake => $"it {mistake}"), Log.Tail]);
 
     private async Task<JsonObject> AskAsync(NodeProcess process, JsonObject request, CancellationToken cancellation)
     {

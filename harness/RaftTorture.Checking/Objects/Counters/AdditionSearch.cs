@@ -241,7 +241,9 @@ internal sealed class ReadValues
         Array.Sort(_values, _invokedAt);
     }
 
-    /// <returns>The value that the count has to reach next, and when its last read was invoked. Null if it will be read again at this count.</returns>
+    /// <returns>
+    /// The value that the count has to reach next, and when its last read was invoked. Null if it will be read again at this count.
+    /// </returns>
     public (long Value, long InvokedAt)? After(long count, long now)
     {
         var at = Array.BinarySearch(_values, count);

@@ -85,7 +85,8 @@ internal sealed record GrowingObject(string F, Growth Growth, Additions Addition
         if (Additions.MayHold(element))
         {
             var late = Additions.Of(element);
-            return GrowOnlyJudgement.Because(ViolationClass.FutureRead, $"{start} before process {late.Process} invoked its addition", late);
+            var why = $"{start} before process {late.Process} invoked its addition";
+            return GrowOnlyJudgement.Because(ViolationClass.FutureRead, why, late);
         }
 
         if (Additions.FailedOf(element) is not { } failed)

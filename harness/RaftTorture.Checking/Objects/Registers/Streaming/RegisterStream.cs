@@ -155,10 +155,10 @@ internal sealed class RegisterStream : IStreamedObject
     private string? WhyNoCas(StreamedValue made)
     {
         if (!_values.TryGetValue(made.From!, out var from))
-            return $"needs a cas from {made.From!.Shown()} to {made.Content.Shown()}, but {made.From!.Shown()} cannot have been the value at that time";
-        return from.Chain is { } chain && chain.Last != from
-            ? $"needs a cas from {made.From!.Shown()} to {made.Content.Shown()}, but another cas had replaced {made.From!.Shown()}"
-            : null;
+            return $"{NeedsCas()}, but {made.From!.Shown()} cannot have been the value at that time";
+        return from.Chain is { } chain && chain.Last != from ? $"{NeedsCas()}, but another cas had replaced {made.From!.Shown()}" : null;
+
+        string NeedsCas() => $"needs a cas from {made.From!.Shown()} to {made.Content.Shown()}";
     }
 
     private string? Follow(Stack<StreamedValue> values)
