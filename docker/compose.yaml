@@ -5,7 +5,7 @@ x-node: &node
   build:
     context: .
     args:
-      BASE_IMAGE: ${BASE_IMAGE:-mcr.microsoft.com/dotnet/aspnet:10.0}
+      BASE_IMAGE: ${BASE_IMAGE:-mcr.microsoft.com/dotnet/aspnet:11.0}
   restart: unless-stopped
 
 services:

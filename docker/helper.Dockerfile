@@ -2,7 +2,7 @@
 # harness builds its own. The harness looks for this tag:
 #     docker build -f docker/helper.Dockerfile -t rafttorture/tools:people docker
 ARG DEBIAN_IMAGE=debian:12-slim
-ARG DOTNET_IMAGE=mcr.microsoft.com/dotnet/aspnet:10.0
+ARG DOTNET_IMAGE=mcr.microsoft.com/dotnet/aspnet:11.0
 FROM ${DOTNET_IMAGE} AS dotnet
 
 FROM ${DEBIAN_IMAGE}

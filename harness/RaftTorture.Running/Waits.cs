@@ -13,6 +13,14 @@ public static class Waits
         return source;
     }
 
+    /// <summary>Waits for a task to end in any way, without throwing its exception.</summary>
+    /// <returns>False if it is still running after the timeout.</returns>
+    public static async Task<bool> EndsWithinAsync(this Task task, TimeSpan timeout)
+    {
+        await task.WaitAsync(timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return task.IsCompleted;
+    }
+
     /// <summary>Polls a condition, at least once.</summary>
     /// <returns>False if it is still false after the timeout.</returns>
     public static async Task<bool> UntilAsync(Func<Task<bool>> isMet, TimeSpan timeout, TimeSpan interval, CancellationToken cancellation)

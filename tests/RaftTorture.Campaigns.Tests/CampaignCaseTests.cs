@@ -22,7 +22,7 @@ public class CampaignCaseTests
         Shard[] shards = [.. Enumerable.Range(0, 4).Select(index => Shard.Parse($"{index}/4"))];
         var cases = CampaignCase.Of(Plan);
 
-        Assert.That(cases, Has.All.Matches<CampaignCase>(each => shards.Count(shard => shard.Has(each)) == 1));
+        Assert.That(cases, Has.All.Matches<CampaignCase>(each => shards.Count(shard => shard.Has(each!)) == 1));
         Assert.That(shards.Select(shard => cases.Where(shard.Has).Select(each => (each.World, each.System)).Distinct().Count()), Has.All.EqualTo(8));
     }
 

@@ -24,7 +24,7 @@ public class FindingGroupTests : ValidationFixture
         Assert.That(Entries(outcome), Is.EqualTo(["durable-entry durable-vote own-vote wrong-data-after-power-cut lost-write"]));
         Assert.That(outcome.Summary, Does.StartWith("1 finding;"));
         Assert.That(XDocument.Parse(FileOf(outcome, "junit.xml")).Descendants("failure").Count(), Is.EqualTo(5));
-        var last = JsonDocument.Parse(FileOf(outcome, "results.json")).RootElement.GetProperty("mistakes")[4];
+        var last = JsonElement.Parse(FileOf(outcome, "results.json")).GetProperty("mistakes")[4];
         Assert.That(last.GetProperty("likelyFrom").GetString(), Is.EqualTo("durable-entry"));
     }
 

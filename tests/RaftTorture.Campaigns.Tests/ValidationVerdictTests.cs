@@ -73,7 +73,7 @@ public class ValidationVerdictTests : ValidationFixture
         Assert.That(failed.Attribute("name")!.Value, Is.EqualTo(lost.Id));
         Assert.That(FileOf(outcome, "results.sarif"), Does.Contain($"\"ruleId\": \"{lost.Id}\""));
         Assert.That(FileOf(outcome, "report.html"), Does.Contain($"<small>{lost.Id}, "));
-        var first = JsonDocument.Parse(FileOf(outcome, "results.json")).RootElement.GetProperty("mistakes")[0];
+        var first = JsonElement.Parse(FileOf(outcome, "results.json")).GetProperty("mistakes")[0];
         Assert.That($"{first.GetProperty("signature")}", Is.EqualTo(lost.Id));
     }
 

@@ -42,7 +42,7 @@ public class CampaignTests
         await KillHalfWayAsync("killed");
         await Invocation.OfAsync("campaign", In("plan.yaml"), "--out", In("killed"));
 
-        var mistakes = JsonDocument.Parse(ResultsOf("whole")).RootElement.GetProperty("mistakes").EnumerateArray().ToArray();
+        var mistakes = JsonElement.Parse(ResultsOf("whole")).GetProperty("mistakes").EnumerateArray().ToArray();
         Assert.That((whole.ExitCode, merged.ExitCode), Is.EqualTo((ExitCode.Invalid, ExitCode.Invalid)), whole.Error + merged.Error);
         Assert.That(mistakes.Select(mistake => mistake.GetProperty("system").GetString()), Is.EqualTo(new[] { "D01", "E01", "E02" }));
         Assert.That(mistakes.Select(mistake => File.Exists(In($"whole/{mistake.GetProperty("story").GetString()}"))), Has.All.True);

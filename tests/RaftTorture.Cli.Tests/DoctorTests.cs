@@ -46,7 +46,7 @@ public sealed class DoctorTests
     {
         var answer = await Invocation.OfAsync("doctor", "--json", "--require", "local/partition");
         Assert.That(answer.ExitCode, Is.Zero, answer.Error);
-        var worlds = JsonDocument.Parse(answer.Output).RootElement;
+        var worlds = JsonElement.Parse(answer.Output);
         Assert.That(worlds.EnumerateObject().Select(world => world.Name), Is.EqualTo(new[] { "local", "netns", "docker", "maelstrom" }));
         Assert.That(worlds.GetProperty("local").GetProperty("faults").GetProperty("partition").GetProperty("works").GetBoolean(), Is.True);
     }

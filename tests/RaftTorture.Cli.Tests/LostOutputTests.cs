@@ -30,7 +30,7 @@ public sealed class LostOutputTests
         var answer = await Invocation.OfAsync("check", _folder.FullName);
 
         Assert.That((answer.ExitCode, answer.Output), Is.EqualTo((whole.ExitCode, whole.Output)));
-        Assert.That(lost, Has.All.Matches<string>(file => answer.Error.Contains($"{In(file)} could not be written")), answer.Error);
+        Assert.That(lost, Has.All.Matches<string>(file => answer.Error.Contains($"{In(file!)} could not be written")), answer.Error);
         Assert.That(File.Exists(In("summary.md")));
         Assert.That(Directory.GetFiles(_folder.FullName, "*.draft"), Is.Empty);
     }

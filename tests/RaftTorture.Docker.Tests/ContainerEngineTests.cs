@@ -68,16 +68,18 @@ public sealed class ContainerEngineTests
     }
 
     [Test]
-    public void The_error_for_a_missing_engine_socket_gives_the_address_and_a_remedy()
+    public async Task The_error_for_a_missing_engine_socket_gives_the_address_and_a_remedy()
     {
-        var failure = Assert.ThrowsAsync<EngineException>(() => ContainerEngine.ConnectAsync(new Uri("unix:///nowhere/docker.sock"), null, None))!;
+        var failure = await Assert.ThrowsAsync<EngineException>(
+            () => ContainerEngine.ConnectAsync(new Uri("unix:///nowhere/docker.sock"), null, None));
         Assert.That(failure.Message, Does.Contain("unix:///nowhere/docker.sock").And.Contain("DOCKER_HOST").And.Not.Contain("\n"));
     }
 
     [Test]
-    public void The_error_for_a_closed_engine_port_gives_the_address_and_a_remedy()
+    public async Task The_error_for_a_closed_engine_port_gives_the_address_and_a_remedy()
     {
-        var failure = Assert.ThrowsAsync<EngineException>(() => ContainerEngine.ConnectAsync(new Uri("tcp://127.0.0.1:1"), null, None))!;
+        var failure = await Assert.ThrowsAsync<EngineException>(
+            () => ContainerEngine.ConnectAsync(new Uri("tcp://127.0.0.1:1"), null, None));
         Assert.That(failure.Message, Does.StartWith("no container engine answers at tcp://127.0.0.1:1").And.Contain("unset DOCKER_HOST"));
     }
 

@@ -151,9 +151,9 @@ public sealed class DockerWorldTests
     [Test]
     public async Task A_failed_start_names_the_node_and_its_program_and_leaves_nothing_behind()
     {
-        var failure = Assert.ThrowsAsync<Running.Clusters.ClusterException>(
+        var failure = await Assert.ThrowsAsync<Running.Clusters.ClusterException>(
             () => _world.LaunchAsync(_world.Endpoints[0], new NodeLaunch(["/none"], []), isOtherVersion: false, _log, None))!;
-        Assert.That(failure.Message, Does.Contain("node n1").And.Contain("/none"));
+        Assert.That(failure?.Message, Does.Contain("node n1").And.Contain("/none"));
         await _world.DisposeAsync();
         Assert.That(await LeftAsync(), Is.EqualTo((0, 0, 0)));
     }
@@ -220,6 +220,6 @@ public sealed class DockerWorldTests
     private async Task<string?> AddressOf(INodeProcess process)
     {
         var details = await _image.Engine.Api.Containers.InspectContainerAsync(((ContainerProcess)process).Container);
-        return details.NetworkSettings!.Networks.Values.Single().IPAddress;
+        return details.NetworkSettings!.Networks!.Values.Single().IPAddress;
     }
 }

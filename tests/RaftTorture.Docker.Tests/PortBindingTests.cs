@@ -106,6 +106,6 @@ public sealed class PortBindingTests
     {
         var process = await LaunchAsync(world, node, "sleep 1000");
         var container = await _image.Engine.Api.Containers.InspectContainerAsync(process.Container);
-        return int.Parse(container.NetworkSettings!.Ports[$"{Port}/tcp"][0].HostPort, CultureInfo.InvariantCulture);
+        return int.Parse(container.NetworkSettings!.Ports![$"{Port}/tcp"][0].HostPort, CultureInfo.InvariantCulture);
     }
 }

@@ -51,7 +51,7 @@ public sealed class PublishedWorldTests
             var node = await _world.LaunchAsync(_world.Endpoints[0], new NodeLaunch(["/bin/sh", "-c"], ["sleep 1000"]), isOtherVersion: false, _log, None);
             Assert.That(await IsPublishedAsync(_world.Endpoints[0]), Is.True);
             var container = await _image.Engine.Api.Containers.InspectContainerAsync(((ContainerProcess)node).Container);
-            Assert.That(container.HostConfig!.PortBindings["7000/tcp"].Single().HostIP, Is.EqualTo("127.0.0.1"),
+            Assert.That(container.HostConfig!.PortBindings!["7000/tcp"].Single().HostIP, Is.EqualTo("127.0.0.1"),
                 "other machines cannot reach it");
         }
     }

@@ -3,7 +3,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>Copies of tiny-raft that use their disks in other ways, in lockstep on real loop disks.</summary>
-[Parallelizable, Order(5), FullTier]
+[Parallelizable, FullTier]
 public class DiskMistakeTests : SweepFixture
 {
     private const string Flush = "os.fsync(self.file.fileno())", Open = "open(self.path, \"ab\")";

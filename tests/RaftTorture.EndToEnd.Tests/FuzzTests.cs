@@ -4,7 +4,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary><c>raft-torture fuzz</c> with real processes. <c>EpisodeTableTests</c> has the activities and the search, in memory.</summary>
-[Parallelizable, Order(5), FullTier]
+[Parallelizable, FullTier]
 public class FuzzTests : SweepFixture
 {
     [Test]

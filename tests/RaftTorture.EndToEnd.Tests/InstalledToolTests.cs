@@ -37,7 +37,7 @@ public class InstalledToolTests
 
         var said = await Machine.Program.RunAsync(In("tool/raft-torture"), "campaign", In("plan.yaml"), "--out", In("out"));
 
-        var results = JsonDocument.Parse(File.ReadAllText(In("out/results.json"))).RootElement;
+        var results = JsonElement.Parse(File.ReadAllText(In("out/results.json")));
         var judged = results.GetProperty("systems").EnumerateArray().Select(system => system.GetProperty("valid").GetInt32() + system.GetProperty("invalid").GetInt32());
         Assert.That(judged, Is.EqualTo(new[] { 1, 1 }), said.Output);
         var again = File.ReadAllText(Directory.EnumerateFiles(In("out/runs/case-0"), "summary.md", SearchOption.AllDirectories).First());

@@ -6,7 +6,7 @@ namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>Tests <c>run</c> in network namespaces, with and without root.</summary>
 [Platform("Linux", Reason = "network namespaces are Linux's"), FullTier]
-[Parallelizable, Order(3)]
+[Parallelizable]
 public class NetnsTests
 {
     [OneTimeSetUp]

@@ -52,7 +52,7 @@ public class OrdinaryUserTests
 
         Assert.That(exitCode, Is.Zero, output);
         var confirmed = File.ReadLines(In("home/store/latest/faults.jsonl"))
-            .Select(line => JsonDocument.Parse(line).RootElement)
+            .Select(line => JsonElement.Parse(line))
             .Where(receipt => receipt.GetProperty("confirmed").GetBoolean())
             .Select(receipt => receipt.GetProperty("kind").GetString());
         Assert.That(confirmed.Distinct(), Is.EquivalentTo(new[] { "partition", "packet", "kill", "pause" }));
@@ -76,7 +76,7 @@ public class OrdinaryUserTests
         var refused = await AsUserAsync("run", "--world", "netns", "--nemesis", "power", "--store", "refused");
 
         Assert.That(works.ExitCode, Is.Zero, works.Output);
-        var faults = JsonDocument.Parse(works.Output).RootElement.GetProperty("netns").GetProperty("faults");
+        var faults = JsonElement.Parse(works.Output).GetProperty("netns").GetProperty("faults");
         var power = faults.GetProperty("power");
         Assert.That(faults.GetProperty("point").GetProperty("words").GetString(), Does.Contain("no power cuts"));
         Assert.That(power.GetProperty("works").GetBoolean(), Is.False);

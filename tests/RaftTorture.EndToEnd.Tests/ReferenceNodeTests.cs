@@ -5,7 +5,7 @@ namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>End-to-end tests of the reference node, which must pass.</summary>
 [Platform("Linux", Reason = "pauses nodes and looks for processes in /proc"), FullTier]
-[Parallelizable, Order(4)]
+[Parallelizable]
 public class ReferenceNodeTests
 {
     [OneTimeSetUp]

@@ -82,7 +82,7 @@ public class RetestTests : SweepFixture
         var (exitCode, output, error) = await run.EndAsync();
         var file = Path.Combine(run.Store, "copy-retest", "latest", "results.json");
         Assert.That(file, Does.Exist, output + error);
-        var retested = JsonDocument.Parse(File.ReadAllText(file)).RootElement.GetProperty("retested");
+        var retested = JsonElement.Parse(File.ReadAllText(file)).GetProperty("retested");
         return (exitCode, [.. retested.EnumerateArray().Select(each => each.GetProperty("status").GetString())]);
     }
 }

@@ -6,7 +6,7 @@ namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary><c>raft-torture rules</c> on copies of tiny-raft, each with a line changed.</summary>
 /// <remarks>These test the real processes, the proxy and the files. <c>RuleTableTests</c> has the scenarios, in memory.</remarks>
-[Parallelizable, Order(1), FullTier]
+[Parallelizable, FullTier]
 public class RulesTests : SweepFixture
 {
     private const string Refusal = "if previous >= len(log) or log[previous][0] != ask[\"previous_term\"]:";

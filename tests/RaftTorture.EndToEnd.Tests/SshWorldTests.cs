@@ -4,7 +4,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>Runs on three hosts in namespaces, which <c>ssh-hosts.sh</c> makes.</summary>
-[Parallelizable, Order(6), FullTier]
+[Parallelizable, FullTier]
 public sealed class SshWorldTests
 {
     private static readonly string[] Etcd = ["--system", "etcd", "--seed", "1", "--rate", "30"];

@@ -95,10 +95,11 @@ internal sealed class TortureRun : IDisposable
     public IReadOnlyList<JsonElement> Lines(string file)
     {
         var text = File.ReadAllText(Path.Combine(RunDirectory, file));
-        return [.. text[..(text.LastIndexOf('\n') + 1)].Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonDocument.Parse(line).RootElement)];
+        var lines = text[..(text.LastIndexOf('\n') + 1)].Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        return [.. lines.Select(line => JsonElement.Parse(line))];
     }
 
-    public JsonElement Results() => JsonDocument.Parse(File.ReadAllText(Path.Combine(RunDirectory, "results.json"))).RootElement;
+    public JsonElement Results() => JsonElement.Parse(File.ReadAllText(Path.Combine(RunDirectory, "results.json")));
 
     /// <summary>The verdict of one checker.</summary>
     public string? Part(string checker) => Parts().Single(part => part.Checker == checker).Validity;

@@ -6,7 +6,7 @@ namespace RaftTorture.EndToEnd.Tests;
 
 /// <summary>etcd in the image of <c>etcd-image.sh</c>, alone and in a Compose file.</summary>
 [UsesDockerEngine, FullTier]
-[Parallelizable, Order(2)]
+[Parallelizable]
 public sealed class VendorClusterTests
 {
     private readonly string _image = $"rafttorture-tests-etcd:{Guid.NewGuid():n}";

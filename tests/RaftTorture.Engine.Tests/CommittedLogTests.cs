@@ -8,15 +8,12 @@ using RaftTorture.TestKit;
 namespace RaftTorture.Engine.Tests;
 
 /// <summary>At its end, a run reads the nodes' committed logs, stores them, and compares them with what clients saw.</summary>
-public sealed class CommittedLogTests
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+public sealed class CommittedLogTests : IDisposable
 {
-    private Store _store = null!;
+    private readonly Store _store = new();
 
-    [SetUp]
-    public void MakeStore() => _store = new Store();
-
-    [TearDown]
-    public void DropStore() => _store.Dispose();
+    public void Dispose() => _store.Dispose();
 
     [Test]
     public async Task A_correct_log_is_part_of_the_verdict_and_can_be_checked_again_from_its_file()

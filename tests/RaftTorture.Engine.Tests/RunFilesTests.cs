@@ -8,15 +8,12 @@ using RaftTorture.TestKit;
 
 namespace RaftTorture.Engine.Tests;
 
-public sealed class RunFilesTests
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+public sealed class RunFilesTests : IDisposable
 {
-    private Store _store = null!;
+    private readonly Store _store = new();
 
-    [SetUp]
-    public void MakeStore() => _store = new Store();
-
-    [TearDown]
-    public void DropStore() => _store.Dispose();
+    public void Dispose() => _store.Dispose();
 
     [Test]
     public async Task A_stored_run_loads_with_the_same_content()

@@ -16,19 +16,16 @@ using RaftTorture.TestKit;
 
 namespace RaftTorture.Engine.Tests;
 
-public sealed class StopAtViolationTests
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+public sealed class StopAtViolationTests : IDisposable
 {
     /// <summary>A plan with limits far above the duration of any test, so a run that ends must have been stopped.</summary>
     private static readonly Plan Long =
         Store.Quick with { StopAtViolation = true, TimeLimitSeconds = 3600, LivenessSeconds = 3600, OperationTimeoutMs = 50 };
 
-    private Store _store = null!;
+    private readonly Store _store = new();
 
-    [SetUp]
-    public void MakeStore() => _store = new Store();
-
-    [TearDown]
-    public void DropStore() => _store.Dispose();
+    public void Dispose() => _store.Dispose();
 
     [TestCase("register")]
     [TestCase("append")]

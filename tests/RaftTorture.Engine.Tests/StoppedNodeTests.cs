@@ -10,19 +10,16 @@ using RaftTorture.TestKit;
 namespace RaftTorture.Engine.Tests;
 
 /// <summary>Nodes that are stopped and started again, on a schedule that each test gives.</summary>
-public sealed class StoppedNodeTests
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+public sealed class StoppedNodeTests : IDisposable
 {
     private static readonly Fault Pause = new Fault.Pause(["n1"]);
     private static readonly Fault Kill = new Fault.Kill(["n1"]);
     private static readonly Fault Partition = new Fault.Partition("one", [new Link("n1", "n2")]);
 
-    private Store _store = null!;
+    private readonly Store _store = new();
 
-    [SetUp]
-    public void MakeStore() => _store = new Store();
-
-    [TearDown]
-    public void DropStore() => _store.Dispose();
+    public void Dispose() => _store.Dispose();
 
     [TestCase("pause")]
     [TestCase("kill")]

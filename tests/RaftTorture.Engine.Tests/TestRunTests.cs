@@ -11,18 +11,15 @@ using RaftTorture.TestKit;
 
 namespace RaftTorture.Engine.Tests;
 
-public sealed class TestRunTests
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+public sealed class TestRunTests : IDisposable
 {
     private static IEnumerable<TestCaseData> Families =>
         FamilyCatalog.All.Select(family => new TestCaseData(family).SetArgDisplayNames(family.Name));
 
-    private Store _store = null!;
+    private readonly Store _store = new();
 
-    [SetUp]
-    public void MakeStore() => _store = new Store();
-
-    [TearDown]
-    public void DropStore() => _store.Dispose();
+    public void Dispose() => _store.Dispose();
 
     [TestCase("register")]
     [TestCase("append")]
@@ -92,11 +89,12 @@ public sealed class TestRunTests
     }
 
     [Test]
-    public void An_unsupported_fault_is_rejected_before_the_cluster_starts()
+    public async Task An_unsupported_fault_is_rejected_before_the_cluster_starts()
     {
         var cluster = new MemoryCluster { Unsupported = FaultKind.Pause };
 
-        var refusal = Assert.ThrowsAsync<PlanException>(() => _store.RunAsync(Store.Quick with { Nemesis = ["kill", "pause"] }, cluster));
+        var refusal = await Assert.ThrowsAsync<PlanException>(
+            () => _store.RunAsync(Store.Quick with { Nemesis = ["kill", "pause"] }, cluster));
 
         Assert.That(refusal.Message, Is.EqualTo("the local world cannot inject pause faults here: this machine cannot; use another"));
         Assert.That(cluster.IsStarted, Is.False);
@@ -284,7 +282,7 @@ public sealed class TestRunTests
         var readBack = run.History.Where(e => e.TimeNs >= finalReadsNs && e.Type == EventType.Ok).GroupBy(e => e.Key!).ToList();
         Assert.That(keys, Has.Count.GreaterThan(20));
         Assert.That(readBack.Select(key => key.Key), Is.EquivalentTo(keys));
-        Assert.That(readBack, Has.All.Matches<IGrouping<string, HistoryEvent>>(key => key.Select(e => e.Node).Distinct().Count() == 3));
+        Assert.That(readBack, Has.All.Matches<IGrouping<string, HistoryEvent>>(key => key!.Select(e => e.Node).Distinct().Count() == 3));
     }
 
     [Test]

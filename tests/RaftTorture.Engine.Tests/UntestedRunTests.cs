@@ -18,15 +18,12 @@ using RaftTorture.TestKit;
 namespace RaftTorture.Engine.Tests;
 
 /// <summary>A run that has tested nothing is not valid, and a verdict says what was not tested.</summary>
-public sealed class UntestedRunTests
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+public sealed class UntestedRunTests : IDisposable
 {
-    private Store _store = null!;
+    private readonly Store _store = new();
 
-    [SetUp]
-    public void MakeStore() => _store = new Store();
-
-    [TearDown]
-    public void DropStore() => _store.Dispose();
+    public void Dispose() => _store.Dispose();
 
     [Test, Slow]
     public async Task A_plan_that_names_no_nemesis_has_the_default_faults()

@@ -7,7 +7,7 @@ namespace RaftTorture.NUnit.Tests;
 
 /// <summary>
 /// The packages in a user's test project, outside our repository and namespaces. It has the files of the folder <c>Consumer</c> and every
-/// C# sample of the packages' READMEs, and is built for net8.0 and net10.0.
+/// C# sample of the packages' READMEs.
 /// </summary>
 [FullTier]
 public sealed partial class PackageTests
@@ -17,32 +17,24 @@ public sealed partial class PackageTests
     private const string Project = """
         <Project Sdk="Microsoft.NET.Sdk">
           <PropertyGroup>
-            <TargetFrameworks>net8.0;net10.0</TargetFrameworks>
+            <TargetFramework>net11.0</TargetFramework>
             <ImplicitUsings>enable</ImplicitUsings>
             <Nullable>enable</Nullable>
             <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
             <NoWarn>NU1603</NoWarn>
-            <!-- The net8.0 assemblies run on the runtime of the SDK. -->
-            <RollForward>Major</RollForward>
             <UseAppHost>false</UseAppHost>
           </PropertyGroup>
           <ItemGroup>
-            <!-- Older than the one of this repository, as in the template of the SDK. -->
+            <!-- The oldest version that the packages accept. The tests of this repository use the newest. -->
             <PackageReference Include="NUnit" Version="4.0.1" />
             <PackageReference Include="NUnit3TestAdapter" Version="*" />
             <PackageReference Include="Microsoft.NET.Test.Sdk" Version="*" />
             <PackageReference Include="RaftTorture.Client" Version="*" />
+            <PackageReference Include="RaftTorture.Testing" Version="*" />
             <!-- The samples for these are only compiled. -->
             <PackageReference Include="MSTest.TestFramework" Version="4.5.3" />
-            <PackageReference Include="xunit.v3.assert" Version="3.2.2" />
-            <PackageReference Include="xunit.v3.extensibility.core" Version="3.2.2" />
-          </ItemGroup>
-          <ItemGroup Condition="'$(TargetFramework)' == 'net8.0'">
-            <PackageReference Include="RaftTorture.NUnit" Version="*" />
-            <Compile Remove="Testing*.cs" />
-          </ItemGroup>
-          <ItemGroup Condition="'$(TargetFramework)' == 'net10.0'">
-            <PackageReference Include="RaftTorture.Testing" Version="*" />
+            <PackageReference Include="xunit.v3.assert" Version="4.0.4" />
+            <PackageReference Include="xunit.v3.extensibility.core" Version="4.0.4" />
           </ItemGroup>
           <Target Name="RemoveGlobalUsingOfMSTest" BeforeTargets="GenerateGlobalUsings">
             <ItemGroup>
@@ -75,15 +67,14 @@ public sealed partial class PackageTests
     [OneTimeTearDown]
     public void Remove() => _folder?.Delete(recursive: true);
 
-    [TestCase("net8.0", 8)]
-    [TestCase("net10.0", 10)]
-    public async Task A_users_tests_and_the_samples_of_the_readmes_pass(string framework, int count)
+    [Test]
+    public async Task A_users_tests_and_the_samples_of_the_readmes_pass()
     {
         const string runnable = "FullyQualifiedName!~MyRaftTests&FullyQualifiedName!~Failing"; // There is no MyRaft.dll.
 
-        var output = await Packing.DotnetAsync(Consumer, "test", $"bin/Debug/{framework}/Consumer.dll", "--filter", runnable);
+        var output = await Packing.DotnetAsync(Consumer, "test", "bin/Debug/net11.0/Consumer.dll", "--filter", runnable);
 
-        Assert.That(output, Does.Match($"Passed: +{count},"));
+        Assert.That(output, Does.Match("Passed: +10,"));
     }
 
     [Test]
@@ -91,12 +82,12 @@ public sealed partial class PackageTests
     public async Task A_failed_test_attaches_a_script_that_repeats_only_this_test_with_its_seed()
     {
         string[] test =
-            ["test", "bin/Debug/net10.0/Consumer.dll", "--filter", "Failing", "--logger", "trx", "--results-directory", In("trx")];
+            ["test", "bin/Debug/net11.0/Consumer.dll", "--filter", "Failing", "--logger", "trx", "--results-directory", In("trx")];
         var first = FailedRun().Match(await Packing.RunAsync(exitCode: 1, Consumer, "dotnet", test));
         var attached = Directory.GetFiles(In("trx"), "*", SearchOption.AllDirectories).ToDictionary(file => Path.GetFileName(file));
         Assert.That(attached.Keys, Is.SupersetOf(new[] { "report.html", "repro.sh" }));
 
-        var output = await Packing.RunAsync(exitCode: 1, In("trx"), "sh", attached["repro.sh"], "--no-build", "-f", "net10.0");
+        var output = await Packing.RunAsync(exitCode: 1, In("trx"), "sh", attached["repro.sh"], "--no-build");
 
         var second = FailedRun().Match(output);
         Assert.That(second.Groups["seed"].Value, Is.Not.Empty.And.EqualTo(first.Groups["seed"].Value), output);
@@ -105,10 +96,7 @@ public sealed partial class PackageTests
         Directory.Delete(second.Groups["directory"].Value, recursive: true);
     }
 
-    /// <summary>
-    /// Restores and compiles them again, because only packing builds net8.0. The output goes to the temporary folder, because other tests
-    /// use the ordinary build meanwhile.
-    /// </summary>
+    /// <summary>Compiles them into the temporary folder, because other tests use the ordinary build meanwhile.</summary>
     private async Task PackLibrariesAsync()
     {
         var projects = Libraries.Select(folder => Path.Combine(Packing.Sources, folder, $"{Path.GetFileName(folder)}.csproj"));

@@ -111,7 +111,7 @@ public sealed class ReplicationTests
 
         Assert.That(cluster[N3].Commands, Is.EqualTo(cluster[N1].Commands));
         Assert.That(sent.SelectMany(lengths => lengths).Max(), Is.GreaterThan(10_000), "what is too big goes all the same");
-        Assert.That(sent, Has.Some.Length.EqualTo(2).And.All.Matches<int[]>(lengths => lengths.Length <= 1 || lengths.Sum() <= maxBytes));
+        Assert.That(sent, Has.Some.Length.EqualTo(2).And.All.Matches<int[]>(lengths => lengths!.Length <= 1 || lengths.Sum() <= maxBytes));
     }
 
     [Test]

@@ -163,5 +163,5 @@ public class ExportTests
 
     private static string TextOf(string name, RunRecord run) => string.Concat(RunExports.Of(run).Single(file => file.Name == name).Text);
 
-    private static JsonElement Json(string name, RunRecord run) => JsonDocument.Parse(TextOf(name, run)).RootElement;
+    private static JsonElement Json(string name, RunRecord run) => JsonElement.Parse(TextOf(name, run));
 }

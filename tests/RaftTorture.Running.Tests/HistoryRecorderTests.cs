@@ -80,12 +80,12 @@ public sealed class HistoryRecorderTests
 
     [Test]
     [Platform("Linux", Reason = "needs /dev/full, a disk that is always full")]
-    public void A_full_disk_ends_the_run_and_says_so()
+    public async Task A_full_disk_ends_the_run_and_says_so()
     {
         var recorder = new HistoryRecorder(new FileStream("/dev/full", FileMode.Open, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0), new RunClock());
         recorder.Record(Read(1));
 
-        var failure = Assert.ThrowsAsync<UnwrittenHistoryException>(async () => await recorder.DisposeAsync());
+        var failure = await Assert.ThrowsAsync<UnwrittenHistoryException>(async () => await recorder.DisposeAsync());
         Assert.That(failure.Message, Does.StartWith("the history cannot be written"));
     }
 

@@ -10,6 +10,7 @@ using RaftTorture.Mutants;
 using RaftTorture.Raft;
 using RaftTorture.Replica;
 using RaftTorture.Reporting.Campaigns;
+using RaftTorture.Running;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Simulation.Runs;
 
@@ -117,7 +118,7 @@ internal sealed class CampaignOptions
         var commands = new CommandContext(RunConclusion.Shown(directory.Path), CampaignResultWriter.RetestFlags(parsed, Store, Trend));
         var running = directory.IsFinished ? Task.FromResult(true) : runCasesAsync(directory, interrupt.Token);
         await Task.WhenAny(running, Task.Delay(Timeout.Infinite, interrupt.Token));
-        if (await Task.WhenAny(running, Task.Delay(MaxStopDelay)) != running)
+        if (!await running.EndsWithinAsync(MaxStopDelay))
             CampaignOutput.Save(directory.Summarize(isComplete: false), directory.Path, trend, parsed.Warn, commands);
         var isComplete = await running;
         var outcome = directory.Summarize(isComplete);

@@ -9,6 +9,7 @@ using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Methods;
 using RaftTorture.Reporting.Markup;
+using RaftTorture.Running;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
@@ -170,7 +171,7 @@ internal sealed class ValidationOptions
         var run = new CampaignRun(plan, directory.Identity.Shard, directory, _ => cases, report: _ => { }) { Spent = spent };
         var running = Task.Run(() => run.PlayAsync(interrupt), CancellationToken.None);
         var progress = new ValidationProgress(cases.ProgressOf);
-        while (await Task.WhenAny(running, Task.Delay(TimeSpan.FromSeconds(0.5), CancellationToken.None)) != running)
+        while (!await running.EndsWithinAsync(TimeSpan.FromSeconds(0.5)))
         {
             if (run.Schedule is not { Elapsed: var elapsed, SoFar: var soFar })
                 continue;

@@ -1,6 +1,7 @@
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Sections;
 using RaftTorture.Reporting.Summaries;
+using RaftTorture.Running;
 using Spectre.Console;
 
 namespace RaftTorture.Cli.Progress;
@@ -20,7 +21,7 @@ public static class ProgressView
         {
             await console.Live(Panel(meter.Read())).AutoClear(true).StartAsync(async live =>
             {
-                while (await Task.WhenAny(run, Task.Delay(TimeSpan.FromMilliseconds(250))) != run)
+                while (!await run.EndsWithinAsync(TimeSpan.FromMilliseconds(250)))
                 {
                     WriteNotices(notice => console.WriteLine(VisibleText.Of(notice)));
                     live.UpdateTarget(Panel(meter.Read()));
@@ -29,7 +30,7 @@ public static class ProgressView
             return;
         }
         var output = console.Profile.Out.Writer;
-        while (await Task.WhenAny(run, Task.Delay(TimeSpan.FromSeconds(5))) != run)
+        while (!await run.EndsWithinAsync(TimeSpan.FromSeconds(5)))
         {
             WriteNotices(output.WriteLine);
             output.WriteLine(Line(meter.Read()));

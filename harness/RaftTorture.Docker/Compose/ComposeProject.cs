@@ -77,8 +77,8 @@ internal sealed class ComposeProject
         ContainerEngine engine, RunLabels labels, CancellationToken cancellation) =>
     [
         .. (await engine.Api.Containers.ListContainersAsync(new() { All = true, Filters = labels.Filter }, cancellation))
-            .Where(container => container.Labels.ContainsKey(ServiceLabel))
-            .Select(container => (container.Labels[ServiceLabel], container.ID)),
+            .Where(container => container.Labels?.ContainsKey(ServiceLabel) is true)
+            .Select(container => (container.Labels![ServiceLabel], container.ID)),
     ];
 
     /// <exception cref="ClusterException">The node has no container.</exception>

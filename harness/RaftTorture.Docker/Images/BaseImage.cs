@@ -12,7 +12,7 @@ namespace RaftTorture.Docker.Images;
 internal sealed record BaseImage(BuiltImage Image, string Notice)
 {
     public const string Repository = "mcr.microsoft.com/dotnet/aspnet";
-    public const string Tag = "10.0";
+    public const string Tag = "11.0";
 
     /// <summary>
     /// How long a registry may take to deliver Microsoft's image. It is short, so that users without a registry do not have to wait.

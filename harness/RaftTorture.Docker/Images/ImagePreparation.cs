@@ -20,7 +20,7 @@ public static class ImagePreparation
             Say("node", node.Image, output);
             var (helper, _) = await HelperImage.EnsureAsync(builder, Application.At(Application.HarnessBesideThis), cancellation);
             Say("helper", helper, output);
-            await output.WriteLineAsync(node.Notice);
+            await output.WriteLineAsync(node.Notice, cancellation);
         }
         catch (Exception refused) when (refused.IsOfEngine())
         {

@@ -64,10 +64,10 @@ internal sealed record NodeContainerFactory(
         create.HostConfig!.NetworkMode = Network.Name;
         create.HostConfig.LogConfig = new LogConfig { Type = ContainerProcess.LogDriver };
         create.HostConfig.Sysctls = Sysctls;
-        create.NetworkingConfig!.EndpointsConfig[Network.Name].IPAMConfig = new EndpointIPAMConfig { IPv4Address = $"{endpoint.Address}" };
+        create.NetworkingConfig!.EndpointsConfig![Network.Name].IPAMConfig = new EndpointIPAMConfig { IPv4Address = $"{endpoint.Address}" };
         if (Network.NodeReach is NodeReach.Published { Host: var address })
         {
-            foreach (var binding in create.HostConfig.PortBindings.Values.SelectMany(bindings => bindings))
+            foreach (var binding in create.HostConfig.PortBindings!.Values.SelectMany(bindings => bindings))
                 binding.HostIP = address;
         }
     }

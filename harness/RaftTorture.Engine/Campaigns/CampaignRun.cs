@@ -3,6 +3,7 @@ using System.Diagnostics;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Jobs;
+using RaftTorture.Running;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
 
@@ -117,7 +118,7 @@ public sealed class CampaignRun(
         {
             using var end = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
             var playing = TryPlayAsync(runner, each, end.Token);
-            while (!playing.IsCompleted && await Task.WhenAny(playing, Task.Delay(PollInterval, CancellationToken.None)) != playing)
+            while (!playing.IsCompleted && !await playing.EndsWithinAsync(PollInterval))
             {
                 if (schedule.MustEnd(each))
                     await end.CancelAsync();

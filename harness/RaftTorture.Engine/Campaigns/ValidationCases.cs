@@ -7,6 +7,7 @@ using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Methods;
 using RaftTorture.Engine.Sweeps;
 using RaftTorture.Lockstep;
+using RaftTorture.Running;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
 
@@ -186,7 +187,7 @@ public sealed class ValidationCases(
     private async Task AwaitCalibrationAsync(RunDirectory files, Task process)
     {
         while (MethodRun.ReadReport(files)?.Habits is null && !process.IsCompleted)
-            await Task.WhenAny(process, Task.Delay(TrialAdmission.PollInterval));
+            await process.EndsWithinAsync(TrialAdmission.PollInterval);
         _profile = MethodRun.ReadReport(files)?.Habits;
     }
 }

@@ -281,7 +281,7 @@ public abstract class Sweep
         var finishesTests = Case is { Method: Method.Rules, Known: null };
         try
         {
-            while (await Task.WhenAny(work, Task.Delay(TrialAdmission.PollInterval, CancellationToken.None)) != work
+            while (!await work.EndsWithinAsync(TrialAdmission.PollInterval)
                 && (finishesTests || ElapsedShare < 1))
             {
                 FollowOrders();

@@ -149,7 +149,7 @@ internal sealed class Nemesis(
         stopped.Applying(fault);
         var started = recorder.Record(HistoryEventFactory.Fault(fault, fault.Description));
         var attempt = new Attempt(fault, faultCause, started.TimeNs, TryApplyAsync(fault));
-        if (StartsNodes(fault) && await Task.WhenAny(attempt.Effect, Task.Delay(StartWait)) != attempt.Effect)
+        if (StartsNodes(fault) && !await attempt.Effect.EndsWithinAsync(StartWait))
             _starting.Add(attempt);
         else
             Record(attempt, await attempt.Effect);

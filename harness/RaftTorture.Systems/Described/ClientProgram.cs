@@ -67,7 +67,7 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
             return;
         await EndAsync();
         if (TryStart(out _) is { } program)
-            await Task.WhenAny(program.WaitForExitAsync(), Task.Delay(startTime));
+            await program.WaitForExitAsync().EndsWithinAsync(startTime);
     }
 
     public async Task<Completion> InvokeAsync(Operation operation, CancellationToken deadline)
@@ -129,7 +129,7 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
             return "";
         program.KillTree();
         // A process that it left behind may keep the stream open.
-        var stderr = await Task.WhenAny(_stderr, Task.Delay(StderrTimeout)) == _stderr ? Secrets.Known.OmitFrom(await _stderr) : "";
+        var stderr = await _stderr.EndsWithinAsync(StderrTimeout) ? Secrets.Known.OmitFrom(await _stderr) : "";
         program.Dispose();
         errors.PrintOnce(stderr);
         return stderr;

@@ -4,7 +4,7 @@ namespace RaftTorture.Worlds.Files;
 
 /// <summary>The .NET runtime of this process, with ASP.NET Core.</summary>
 /// <param name="Root">The directory of <c>dotnet</c>.</param>
-/// <param name="Version">Such as <c>10.0.12</c>.</param>
+/// <param name="Version">Such as <c>11.0.1</c>.</param>
 internal sealed record InstalledRuntime(string Root, string Version)
 {
     private const string Core = "Microsoft.NETCore.App";
@@ -84,7 +84,8 @@ internal sealed record InstalledRuntime(string Root, string Version)
         var major = Version.Split('.')[0] + ".";
         return Directory.Exists(all) && Directory.EnumerateDirectories(all, major + "*").Order(StringComparer.Ordinal).LastOrDefault() is { } other
             ? Path.GetFileName(other)
-            : throw new ClusterException($"the node needs ASP.NET Core {Version}, which is not installed here: apt-get install aspnetcore-runtime-10.0");
+            : throw new ClusterException(
+                $"the node needs ASP.NET Core {Version}, which is not installed here: apt-get install aspnetcore-runtime-{major}0");
     }
 
     private static string Newest(string directory) => Directory.EnumerateDirectories(directory).OrderBy(path => new Version(Path.GetFileName(path).Split('-')[0])).Last();

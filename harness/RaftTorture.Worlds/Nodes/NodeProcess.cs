@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using RaftTorture.Linux.Processes;
+using RaftTorture.Running;
 using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Worlds.Nodes;
@@ -85,7 +86,7 @@ internal sealed class NodeProcess : INodeProcess
         await _descendantsEnded;
 
         // A child that outlives a failed node keeps its output open, and would hide its exit. So its group is killed, as in a container.
-        if (code != 0 && !OperatingSystem.IsWindows() && await Task.WhenAny(output, Task.Delay(LastOutputTimeout)) != output)
+        if (code != 0 && !OperatingSystem.IsWindows() && !await output.EndsWithinAsync(LastOutputTimeout))
             Signal.Kill.SendTo(-Pid);
         await output;
         Identity?.RemoveDiagnosticFiles();

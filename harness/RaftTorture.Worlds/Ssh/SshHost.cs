@@ -166,7 +166,7 @@ internal sealed class SshHost : IKernel
     /// Returns ssh's last error lines. The wait is limited, because a shared connection (ControlPersist) may keep its standard error open.
     /// </summary>
     private static async Task<string> LastErrorsAsync(Task<string> errors) =>
-        HostSurvey.LastLines(await Task.WhenAny(errors, Task.Delay(HeartbeatInterval)) == errors ? await errors : "");
+        HostSurvey.LastLines(await errors.EndsWithinAsync(HeartbeatInterval) ? await errors : "");
 
     private static async Task StopAsync(Process ssh, TimeSpan timeout)
     {

@@ -24,7 +24,7 @@ internal sealed class PairingTests
             1 info
             2 invoke write k 8
             """));
-        Assert.That(calls, Has.All.Matches<Call>(call => call.IsUnknown && call.CompletedAt == Call.Never));
+        Assert.That(calls, Has.All.Matches<Call>(call => call!.IsUnknown && call.CompletedAt == Call.Never));
     }
 
     [Test]

@@ -201,7 +201,7 @@ public sealed class CheckBatchTests
 
         var answer = await Invocation.OfAsync("check", _folder.In("json"), "--json", "--deadline", "5", "--memory", "1000000");
 
-        var json = JsonDocument.Parse(answer.Output).RootElement;
+        var json = JsonElement.Parse(answer.Output);
         var (first, second) = (json.GetProperty("files")[0], json.GetProperty("files")[1]);
         Assert.Multiple(() =>
         {

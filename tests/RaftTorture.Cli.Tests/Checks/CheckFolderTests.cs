@@ -57,7 +57,7 @@ public sealed class CheckFolderTests
 
         var answer = await CheckAsync("--json");
 
-        var skipped = JsonDocument.Parse(answer.Output).RootElement.GetProperty("skipped").EnumerateArray();
+        var skipped = JsonElement.Parse(answer.Output).GetProperty("skipped").EnumerateArray();
         Assert.That(skipped.Select(each => each.GetProperty("file").GetString()), Is.EquivalentTo(paths));
         Assert.That(answer.Error, Does.Contain(paths[0]));
         Assert.That(answer.ExitCode, Is.EqualTo(ExitCode.Valid));
@@ -77,7 +77,7 @@ public sealed class CheckFolderTests
 
         var answer = await CheckAsync("--json");
 
-        var count = JsonDocument.Parse(answer.Output).RootElement.GetProperty("files").GetArrayLength();
+        var count = JsonElement.Parse(answer.Output).GetProperty("files").GetArrayLength();
         Assert.That((answer.ExitCode, count), Is.EqualTo((exitCode, files)));
     }
 

@@ -31,7 +31,7 @@ public sealed class OutdatedImageRemoverTests
     [Test]
     public async Task An_image_that_a_user_built_on_one_of_ours_is_kept_although_it_has_our_label() => Assert.That(
         await EndAsync(
-            Empty, Image("dotnet", "10.0", 3), Image("dotnet", "x", 1, "people/store:1"),
+            Empty, Image("dotnet", BaseImage.Tag, 3), Image("dotnet", "x", 1, "people/store:1"),
             Image("dotnet", "y", 0, "rafttorture/node:latest")),
         Is.EqualTo(("no image was outdated", "")));
 

@@ -58,7 +58,7 @@ public class CampaignRunTests
         var outcome = await PlayAsync(player);
 
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Invalid));
-        Assert.That(outcome.Findings.Single().Reruns, Has.All.Matches<CaseResult>(again => again.Validity == Validity.Unknown));
+        Assert.That(outcome.Findings.Single().Reruns, Has.All.Matches<CaseResult>(again => again!.Validity == Validity.Unknown));
     }
 
     [Test]

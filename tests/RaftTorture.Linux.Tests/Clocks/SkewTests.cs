@@ -159,21 +159,21 @@ public sealed class SkewTests
     }
 
     [Test]
-    public void The_error_for_a_process_that_is_gone_names_its_pid()
+    public async Task The_error_for_a_process_that_is_gone_names_its_pid()
     {
         _process.End();
-        var refused = Assert.ThrowsAsync<KernelException>(() => AskAsync(new SkewClock(_process.Pid, 1)));
+        var refused = await Assert.ThrowsAsync<KernelException>(() => AskAsync(new SkewClock(_process.Pid, 1)));
         Assert.That(refused!.Message, Is.EqualTo($"process {_process.Pid} is gone"));
     }
 
     [Test]
-    public void A_write_to_the_memory_of_an_exited_process_fails()
+    public async Task A_write_to_the_memory_of_an_exited_process_fails()
     {
         using var memory = new ProcessMemory(_process.Pid);
         var (address, _) = memory.FindVdso();
         _process.End();
 
-        var failed = Assert.ThrowsAsync<KernelException>(() => Task.Run(() => memory.Write(address, [0])).WaitAsync(Hang.Limit));
+        var failed = await Assert.ThrowsAsync<KernelException>(() => Task.Run(() => memory.Write(address, [0])).WaitAsync(Hang.Limit));
 
         Assert.That(failed!.Message, Does.StartWith("only 0 of 1 bytes"));
     }

@@ -85,8 +85,7 @@ public sealed class LoopDiskTests
     {
         await using var disk = await LoopDiskOfTest.MakeAsync();
         var formatted = disk.Kernel.AskAsync(new FormatDisk(disk.Device), default);
-        await Task.WhenAny(formatted, Task.Delay(300));
-        Assert.That(formatted.IsCompleted, Is.False);
+        await Assert.ThrowsAsync<TimeoutException>(() => formatted.WaitAsync(TimeSpan.FromMilliseconds(300)));
         await disk.UnmountAsync();
         await formatted;
     }

@@ -34,7 +34,6 @@ public class LibraryTests
             $"{output}".Trim(), Is.EqualTo("cas-register, 2 operations. Invalid: key k: process 2 read 8, but nobody ever wrote that"));
     }
 
-    /// <summary>On net8.0 a polyfill produces this order.</summary>
     [Test]
     public void Lost_elements_are_listed_in_the_order_of_the_history()
     {
@@ -49,7 +48,6 @@ public class LibraryTests
         Assert.That(verdict.Summary, Does.Match(@"lost 2\D+3\D+2"));
     }
 
-    /// <summary>On net8.0 a polyfill parses this report.</summary>
     [Test]
     public void A_report_of_etcd_is_read()
     {

@@ -83,6 +83,9 @@ public sealed class EdgeMutantTests
         }
     }
 
-    private static async Task<bool> EndsAsync(Task task, bool isMutant) =>
-        await Task.WhenAny(task, Task.Delay(isMutant ? MutantTimeout : Hang.Limit)) == task;
+    private static async Task<bool> EndsAsync(Task task, bool isMutant)
+    {
+        await task.WaitAsync(isMutant ? MutantTimeout : Hang.Limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return task.IsCompleted;
+    }
 }

@@ -160,7 +160,7 @@ public sealed partial class TraceCheckTests
 
     private static void AssertNothingIsBroken(TraceCheck check, int seed = 0) => Assert.That(
         check.Findings,
-        Has.None.Matches<GuaranteeResult>(finding => finding.Validity == Validity.Invalid || finding.IsMissed),
+        Has.None.Matches<GuaranteeResult>(finding => finding!.Validity == Validity.Invalid || finding.IsMissed),
         () => $"seed {seed}\n{Words(check)}");
 
     private static string Words(TraceCheck check) => string.Join('\n', check.Findings);

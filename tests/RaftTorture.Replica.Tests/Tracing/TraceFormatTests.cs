@@ -18,7 +18,7 @@ public sealed class TraceFormatTests
         [.. typeof(TraceEvent).GetFields(BindingFlags.Public | BindingFlags.Static).Select(field => (TraceEvent)field.GetValue(null)!)];
 
     private static IEnumerable<JsonElement> Events =>
-        TraceExamples.Lines().Skip(1).Select(line => JsonDocument.Parse(line).RootElement);
+        TraceExamples.Lines().Skip(1).Select(line => JsonElement.Parse(line));
 
     [Test]
     public void The_examples_show_every_kind_of_event() =>
@@ -69,12 +69,13 @@ public sealed class TraceFormatTests
         var sink = new CollectingSink();
         var tracer = new Tracer(new TraceHeader("test", new NodeId(1), 0), sink, () => 0);
         tracer.Stepped(new Input.Tick(0), [new Effect.Persist(null, [entry])], default);
-        return JsonDocument.Parse(sink.Lines.Single()).RootElement.GetProperty("extra").GetProperty("entries")[0].GetProperty("hash").GetString()!;
+        return JsonElement.Parse(sink.Lines.Single()).GetProperty("extra").GetProperty("entries")[0].GetProperty("hash").GetString()!;
     }
 
     private static string NameOf(JsonElement line) => line.GetProperty("event").GetProperty("name").GetString()!;
 
-    private static string NameIn(string line) => JsonDocument.Parse(line).RootElement is var parsed && parsed.TryGetProperty("event", out _) ? NameOf(parsed) : "header";
+    private static string NameIn(string line) =>
+        JsonElement.Parse(line) is var parsed && parsed.TryGetProperty("event", out _) ? NameOf(parsed) : "header";
 
     private static IEnumerable<string> NamesIn(JsonElement element) => element.EnumerateObject().Select(field => field.Name);
 

@@ -38,7 +38,7 @@ internal sealed class TraceReplay
         var replay = new TraceReplay { _countsLines = countsLines };
         foreach (var line in lines)
         {
-            var parsed = JsonDocument.Parse(line).RootElement;
+            var parsed = JsonElement.Parse(line);
             if (parsed.TryGetProperty("header", out _))
                 replay._seq = 0;
             else

@@ -18,7 +18,7 @@ public sealed class TraceReplayTests
             var lines = TracedCluster.Random(seed).NodeLines;
             for (var node = 1; node <= TracedCluster.MostNodes; node++)
                 TraceReplay.Of(LinesOf(new NodeId(node), lines));
-            names.UnionWith(lines.Select(line => JsonDocument.Parse(line).RootElement).Where(line => line.TryGetProperty("event", out _))
+            names.UnionWith(lines.Select(line => JsonElement.Parse(line)).Where(line => line.TryGetProperty("event", out _))
                 .Select(line => line.GetProperty("event").GetProperty("name").GetString()!));
         }
 

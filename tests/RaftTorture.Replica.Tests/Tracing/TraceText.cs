@@ -6,7 +6,7 @@ namespace RaftTorture.Replica.Tests.Tracing;
 internal static class TraceText
 {
     public static string Of(IEnumerable<string> lines) => string.Concat(
-        lines.Where(line => !line.Contains("\"ElectionTimer\"")).Select(line => OfLine(JsonDocument.Parse(line).RootElement) + "\n"));
+        lines.Where(line => !line.Contains("\"ElectionTimer\"")).Select(line => OfLine(JsonElement.Parse(line)) + "\n"));
 
     private static string OfLine(JsonElement line)
     {

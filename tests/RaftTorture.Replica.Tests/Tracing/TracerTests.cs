@@ -17,7 +17,7 @@ public sealed class TracerTests
         var cluster = Start(out var trace);
         cluster.Campaign(N1);
 
-        var timers = trace.LinesOf(N2).Where(line => line.Contains("\"ElectionTimer\"")).Select(line => JsonDocument.Parse(line).RootElement).ToList();
+        var timers = trace.LinesOf(N2).Where(line => line.Contains("\"ElectionTimer\"")).Select(line => JsonElement.Parse(line)).ToList();
 
         Assert.That(timers, Has.Count.EqualTo(3), "at the start, with its vote, and when the leader speaks");
         Assert.That(timers.Select(line => line.GetProperty("extra").GetProperty("dueInMs").GetInt64()), Has.All.InRange(150, 300));

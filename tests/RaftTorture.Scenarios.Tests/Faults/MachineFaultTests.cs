@@ -140,7 +140,7 @@ public sealed class MachineFaultTests
         var rolling = Draw<Fault.RollingRestart>(OperatorFaults.Restart(hasOtherVersion: false, NodeTargets.Choices), view).ToList();
 
         Assert.That(storms.Select(fault => (fault.Times, fault.GapMs)), Has.All.Matches<(int Times, int GapMs)>(life => life is { Times: >= 3 and <= 8, GapMs: >= 50 and <= 500 }));
-        Assert.That(rolling, Has.All.Matches<Fault.RollingRestart>(fault => fault.Nodes.Order().SequenceEqual(["n1", "n2", "n3", "n4"])));
+        Assert.That(rolling, Has.All.Matches<Fault.RollingRestart>(fault => fault!.Nodes.Order().SequenceEqual(["n1", "n2", "n3", "n4"])));
     }
 
     [TestCase(false, new[] { "rolling-restart" })]
@@ -167,7 +167,7 @@ public sealed class MachineFaultTests
         var draw = PacketFaultGenerator.Among(PacketFaultGenerator.Behaviors);
 
         var packets = Draw<Fault.Packet>(draw, Calm with { InForce = [isolated] });
-        Assert.That(packets, Has.Count.Positive.And.All.Matches<Fault.Packet>(packet => packet.Links.Except(isolated.Cut).Any()));
+        Assert.That(packets, Has.Count.Positive.And.All.Matches<Fault.Packet>(packet => packet!.Links.Except(isolated.Cut).Any()));
         Assert.That(Draw<Fault.Packet>(draw, Calm with { InForce = [all] }), Is.Empty);
         Assert.That(Draw<Fault.Packet>(draw, Calm with { InForce = [all with { Mode = CutMode.Requests }] }), Is.Not.Empty);
     }

@@ -46,7 +46,7 @@ public sealed class NemesisTests
 
         Assert.That(partitions.Select(fault => fault.Shape).Distinct(), Is.EquivalentTo(
             new[] { "one", "halves", "majority", "majorities-ring", "bridge", "one-way", "primary" }));
-        Assert.That(partitions, Has.None.Matches<Fault.Partition>(fault => fault.Cut.IsEmpty));
+        Assert.That(partitions, Has.None.Matches<Fault.Partition>(fault => fault!.Cut.IsEmpty));
     }
 
     [Test]
@@ -56,7 +56,7 @@ public sealed class NemesisTests
         var unknown = Draw(PartitionFaultGenerator.Among(isOfPackets: false, PartitionFaultGenerator.Shapes), ClusterView.Nothing).Cast<Fault.Partition>();
 
         Assert.That(known.SelectMany(fault => fault.Cut), Has.All.Matches<Link>(link => link.From == "n2" || link.To == "n2"));
-        Assert.That(unknown, Has.None.Matches<Fault.Partition>(fault => fault.Shape == "primary"));
+        Assert.That(unknown, Has.None.Matches<Fault.Partition>(fault => fault!.Shape == "primary"));
     }
 
     [Test]
@@ -65,7 +65,8 @@ public sealed class NemesisTests
         var partitions = Draw(PartitionFaultGenerator.Among(isOfPackets: false, PartitionFaultGenerator.Shapes), ClusterView.Nothing).Cast<Fault.Partition>().ToList();
 
         Assert.That(partitions.Where(fault => fault.Mode == CutMode.Reset), Is.Not.Empty);
-        Assert.That(partitions.Where(fault => fault.Shape == "one-way"), Has.All.Matches<Fault.Partition>(fault => fault.Mode == CutMode.Blackhole));
+        Assert.That(partitions.Where(fault => fault.Shape == "one-way"),
+            Has.All.Matches<Fault.Partition>(fault => fault!.Mode == CutMode.Blackhole));
     }
 
     [Test]
@@ -232,8 +233,9 @@ public sealed class NemesisTests
     {
         var faults = new Playback<Fault>().Take(NemesisSchedule.Create(Plan), 1000).Select(played => played.Item).ToList();
 
-        Assert.That(faults.Where(fault => fault.Heal is null), Has.All.Matches<Fault>(fault => fault.IsHeal != fault.Kind.IsMomentary()));
-        Assert.That(faults.Where(fault => fault.Heal is not null), Has.All.Matches<Fault>(fault => fault.Heal!.IsHeal && fault.Heal.Kind == fault.Kind));
+        Assert.That(faults.Where(fault => fault.Heal is null), Has.All.Matches<Fault>(fault => fault!.IsHeal != fault.Kind.IsMomentary()));
+        Assert.That(faults.Where(fault => fault.Heal is not null),
+            Has.All.Matches<Fault>(fault => fault!.Heal!.IsHeal && fault.Heal.Kind == fault.Kind));
     }
 
     [TestCase("none", new FaultKind[0])]

@@ -58,12 +58,12 @@ public sealed class ScenarioTests
 
         Assert.That(faults.OfType<Fault>().ToList(), Is.Not.Empty.And.All.Matches<Fault>(fault =>
         {
-            var read = ((ScenarioStep.Inject)ScenarioStep.Parse(FaultText.Write(fault))).Fault;
+            var read = ((ScenarioStep.Inject)ScenarioStep.Parse(FaultText.Write(fault!))).Fault;
             return (read, fault) switch
             {
                 (Fault.Partition a, Fault.Partition b) => a.Cut.ToHashSet().SetEquals(b.Cut) && a.Mode == b.Mode,
                 (Fault.Packet a, Fault.Packet b) => a.Links.ToHashSet().SetEquals(b.Links) && a with { Links = b.Links } == b,
-                _ => read.Description == fault.Description && FaultText.Write(read) == FaultText.Write(fault),
+                _ => read.Description == fault!.Description && FaultText.Write(read) == FaultText.Write(fault),
             };
         }));
     }

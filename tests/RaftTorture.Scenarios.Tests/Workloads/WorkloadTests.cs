@@ -32,7 +32,7 @@ public sealed class WorkloadTests
     {
         var keys = Play(Plan, 2000).GroupBy(operation => operation.Key).ToList();
 
-        Assert.That(keys, Has.All.Matches<IGrouping<string, Operation>>(key => key.Count() <= 50));
+        Assert.That(keys, Has.All.Matches<IGrouping<string, Operation>>(key => key!.Count() <= 50));
         Assert.That(keys.Select(key => key.Key), Is.EquivalentTo(Enumerable.Range(0, keys.Count).Select(n => $"k{n}")));
         Assert.That(keys.Count(key => key.Count() < 50), Is.LessThanOrEqualTo(Plan.KeyCount));
     }

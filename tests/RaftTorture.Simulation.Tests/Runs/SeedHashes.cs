@@ -29,7 +29,7 @@ internal static class SeedHashes
     /// <summary>Builds this project in the other configuration, Debug or Release, and returns the path of the assembly.</summary>
     public static string OtherBuild()
     {
-        var framework = new DirectoryInfo(AppContext.BaseDirectory); // PROJECT/bin/Release/net10.0
+        var framework = new DirectoryInfo(AppContext.BaseDirectory); // PROJECT/bin/Release/net11.0
         var mine = framework.Parent!;
         var other = mine.Name == "Release" ? "Debug" : "Release";
         string[] build = ["build", mine.Parent!.Parent!.FullName, "-c", other, "--nologo", "-v", "q", "--no-restore"];

@@ -55,7 +55,7 @@ public sealed class MaelstromClusterTests
     {
         var options = SetupOf(["n1"], "lin-kv", "sh", "-c", script) with { ReadyTimeout = TimeSpan.FromSeconds(1) };
         await using var cluster = new MaelstromCluster(options);
-        var refusal = Assert.ThrowsAsync<ClusterException>(() => cluster.StartAsync(CancellationToken.None));
+        var refusal = await Assert.ThrowsAsync<ClusterException>(() => cluster.StartAsync(CancellationToken.None));
         Assert.That(refusal.Message, Does.StartWith(complaint).And.Contain(evidence).And.Not.Contain("\n"));
     }
 
@@ -110,7 +110,7 @@ public sealed class MaelstromClusterTests
     {
         var options = SetupOf(["n0"], "unique-ids", "python3", "-c", $"{Skeleton}    else: {answer}");
         await using var cluster = new MaelstromCluster(options with { ReadyTimeout = TimeSpan.FromSeconds(2) });
-        var refusal = Assert.ThrowsAsync<ClusterException>(() => cluster.StartAsync(CancellationToken.None));
+        var refusal = await Assert.ThrowsAsync<ClusterException>(() => cluster.StartAsync(CancellationToken.None));
         Assert.That(refusal.Message, Does.Contain(notice));
         Assert.That(cluster.Notices, Has.Some.StartsWith(notice));
     }

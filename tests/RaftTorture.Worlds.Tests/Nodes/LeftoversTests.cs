@@ -13,7 +13,7 @@ public sealed class LeftoversTests
         using var directory = new TemporaryDirectory();
         using var harness = await DoomedHarness.StartAsync(directory.Path);
         var nodes = RegisteredIn(directory);
-        Assert.That(nodes, Has.Count.EqualTo(3).And.All.Matches<ProcessIdentity>(node => node.IsAlive));
+        Assert.That(nodes, Has.Count.EqualTo(3).And.All.Matches<ProcessIdentity>(node => node!.IsAlive));
         harness.Kill();
         await Eventually.IsTrue(() => !nodes.Any(node => node.IsAlive), "all nodes are gone");
 
@@ -51,7 +51,7 @@ public sealed class LeftoversTests
         var nodes = RegisteredIn(directory);
         harness.Kill();
         await harness.WaitForExitAsync();
-        Assert.That(nodes, Has.Count.EqualTo(3).And.All.Matches<ProcessIdentity>(node => node.IsAlive));
+        Assert.That(nodes, Has.Count.EqualTo(3).And.All.Matches<ProcessIdentity>(node => node!.IsAlive));
 
         await using var next = await World.StartAsync(options => options with { RunRegistry = In(directory) });
         Assert.That(next.Cluster.Notices, Has.One.Contains("found 3 node processes of the dead run"));

@@ -153,9 +153,5 @@ internal sealed class WordSplitter
     }
 
     private bool TryFind(ReadOnlySpan<char> word, out int number) =>
-#if NET9_0_OR_GREATER
         _numbers.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(word, out number);
-#else
-        _numbers.TryGetValue(word.ToString(), out number);
-#endif
 }

@@ -74,16 +74,9 @@ internal static class MessagePackPayload
     public static JsonNode? Read(ReadOnlyMemory<byte> bytes, out int length)
     {
         var reader = new MessagePackReader(bytes);
-        try
-        {
-            var value = ReadValue(ref reader, new(), depth: 0);
-            length = (int)reader.Consumed;
-            return value;
-        }
-        catch (ArgumentOutOfRangeException negative)
-        {
-            throw new InvalidDataException("A length is above 2 GiB.", negative);
-        }
+        var value = ReadValue(ref reader, new(), depth: 0);
+        length = (int)reader.BytesConsumed;
+        return value;
     }
 
     private static JsonNode? ReadValue(ref MessagePackReader reader, ValueBudget budget, int depth)
@@ -108,13 +101,13 @@ internal static class MessagePackPayload
 
     private static JsonNode? ReadScalar(ref MessagePackReader reader) => reader.TryReadNil() ? null : reader.NextMessagePackType switch
     {
-        MessagePackType.Integer when reader.NextCode == MessagePackCode.UInt64 => reader.ReadUInt64(),
+        MessagePackType.Integer when reader.TryPeek(out var code) && code == MessagePackCode.UInt64 => reader.ReadUInt64(),
         MessagePackType.Integer => reader.ReadInt64(),
         MessagePackType.Boolean => reader.ReadBoolean(),
         MessagePackType.Float => Bytes.ToNumber(reader.ReadDouble()),
-        MessagePackType.String => Bytes.ToText(reader.ReadStringSequence()!.Value.FirstSpan),
-        MessagePackType.Binary => Bytes.ToText(reader.ReadBytes()!.Value.FirstSpan),
-        MessagePackType.Extension => Bytes.ToText(reader.ReadExtensionFormat().Data.FirstSpan),
+        MessagePackType.String => Bytes.ToText(reader.ReadRaw(reader.ReadStringHeader())),
+        MessagePackType.Binary => Bytes.ToText(reader.ReadBinary()),
+        MessagePackType.Extension => Bytes.ToText(reader.ReadRaw(reader.ReadExtHeader().DataLength)),
         _ => throw new InvalidDataException("The value is not a scalar."),
     };
 }

@@ -123,7 +123,7 @@ static class Node
     }
 }
 END
-  echo '<Project Sdk="Microsoft.NET.Sdk"><PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net10.0</TargetFramework>
+  echo '<Project Sdk="Microsoft.NET.Sdk"><PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net11.0</TargetFramework>
     <ImplicitUsings>enable</ImplicitUsings></PropertyGroup></Project>' > node.csproj
   dotnet build node.csproj -o out >&2
   for kind in plain inner fail-fast; do record "$kind" dotnet out/node.dll; done

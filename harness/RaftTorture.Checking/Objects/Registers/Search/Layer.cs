@@ -78,13 +78,10 @@ internal sealed class Layer
         Count++;
     }
 
-    /// <summary>Rates a configuration. It is not a <c>Func</c>, which cannot take a span on .NET 8.</summary>
-    public delegate int Worth(ReadOnlySpan<ulong> configuration);
-
     /// <summary>Keeps only the best configurations.</summary>
     /// <param name="most">How many to keep.</param>
     /// <param name="worth">Rates a configuration; higher is better.</param>
-    public void Narrow(int most, Worth worth)
+    public void Narrow(int most, Func<ReadOnlySpan<ulong>, int> worth)
     {
         if (Count <= most)
             return;
