@@ -123,12 +123,8 @@ public sealed class Ledger
 [JsonDerivedType(typeof(Passed), "passed"), JsonDerivedType(typeof(Skipped), "skipped"), JsonDerivedType(typeof(NotTriggered), "missed")]
 [JsonDerivedType(typeof(MissingPrerequisite), "needs"), JsonDerivedType(typeof(Inconclusive), "unresolved")]
 [JsonDerivedType(typeof(Failed), "failed"), JsonDerivedType(typeof(Checked), "checked"), JsonDerivedType(typeof(Warned), "warned")]
-public abstract record TrialOutcome
+public closed record TrialOutcome
 {
-    private TrialOutcome()
-    {
-    }
-
     /// <summary>Adds to a warning the command that reproduces it.</summary>
     internal TrialOutcome WithCommand(string command) => this is Warned warning ? warning with { Command = command } : this;
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.RegularExpressions;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Clusters;
@@ -129,7 +128,6 @@ internal static partial class SmokeTestComparison
         Completion.Fail { Error: HistoryEvent.CasMiss } miss => miss.Observed is null ? "a miss" : $"a miss that found {miss.Observed}",
         Completion.Fail fail => $"failed: {fail.Error}",
         Completion.Unknown unknown => $"unknown: {unknown.Error}",
-        _ => throw new UnreachableException($"{completion}"),
     };
 
     private static string Shorten(string text, int max) => text.Length <= max ? text : $"{text[..max]}... ({text.Length} bytes)";

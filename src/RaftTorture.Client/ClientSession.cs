@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Diagnostics;
 using RaftTorture.Kv;
 using RaftTorture.Kv.Api;
 
@@ -68,7 +67,6 @@ public sealed class ClientSession
         AttemptResult.NoAnswer noAnswer => OnUnknownOutcome(noAnswer.Reason),
         AttemptResult.Waited => new SessionStep.Send(Current.Node),
         AttemptResult.DeadlinePassed => GiveUp($"the deadline has passed; {Current.LastFailure}"),
-        _ => throw new UnreachableException($"{result}"),
     };
 
     private SessionStep.Send Start(KvRequest request, ClientCall.Kinds kind)

@@ -3,12 +3,8 @@ using RaftTorture.Kv;
 namespace RaftTorture.Client;
 
 /// <summary>The outcome of a command, as far as the client can know.</summary>
-public abstract record KvOutcome
+public closed record KvOutcome
 {
-    private KvOutcome()
-    {
-    }
-
     /// <summary>
     /// The command was applied exactly once, regardless of the number of attempts. The result is <see cref="KvResult.Done"/>,
     /// <see cref="KvResult.CasMiss"/>, <see cref="KvResult.TxnDone"/>, <see cref="KvResult.NotANumber"/> or <see cref="KvResult.TooLong"/>.

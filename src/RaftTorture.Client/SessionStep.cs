@@ -3,12 +3,8 @@ using RaftTorture.Kv.Api;
 namespace RaftTorture.Client;
 
 /// <summary>The next step that a <see cref="ClientSession"/> requests.</summary>
-public abstract record SessionStep
+public closed record SessionStep
 {
-    private SessionStep()
-    {
-    }
-
     /// <summary>Send <see cref="ClientSession.Request"/> to this node.</summary>
     public sealed record Send(string Node) : SessionStep;
 
@@ -18,12 +14,8 @@ public abstract record SessionStep
 }
 
 /// <summary>The result of one step of a <see cref="ClientSession"/>.</summary>
-public abstract record AttemptResult
+public closed record AttemptResult
 {
-    private AttemptResult()
-    {
-    }
-
     /// <summary>The node replied.</summary>
     public sealed record Replied(KvReply Reply) : AttemptResult;
 

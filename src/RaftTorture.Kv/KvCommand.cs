@@ -4,14 +4,10 @@ using System.Diagnostics;
 namespace RaftTorture.Kv;
 
 /// <summary>A command of the key-value store. Keys and values are text; null means absent.</summary>
-public abstract record KvCommand
+public closed record KvCommand
 {
-    private KvCommand()
-    {
-    }
-
     /// <summary>An operation on one key. It may also be part of a transaction.</summary>
-    public abstract record Simple : KvCommand
+    public closed record Simple : KvCommand
     {
         private protected Simple(string key) => Key = key;
 

@@ -81,7 +81,6 @@ internal static class KvCommandCodec
         KvCommand.Delete => Delete,
         KvCommand.Append => Append,
         KvCommand.Incr => Incr,
-        _ => throw new UnreachableException($"{command}"),
     };
 
     private static KvCommand.Simple ReadSimple(ref ByteReader reader) => ReadSimple(reader.Byte("operation"), ref reader);

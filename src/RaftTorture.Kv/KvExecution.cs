@@ -13,7 +13,6 @@ internal static class KvExecution
         KvCommand.Simple simple => Execute(simple, keys),
         KvCommand.Cas cas => Execute(cas, keys),
         KvCommand.Txn txn => Execute(txn, keys),
-        _ => throw new UnreachableException($"{command}"),
     };
 
     private static KvResult Execute(KvCommand.Simple command, KeyTable keys) => command switch
@@ -23,7 +22,6 @@ internal static class KvExecution
         KvCommand.Delete delete => Set(keys, delete.Key, null),
         KvCommand.Append append => Set(keys, append.Key, keys.Get(append.Key) + append.Suffix),
         KvCommand.Incr incr => Increase(keys, incr),
-        _ => throw new UnreachableException($"{command}"),
     };
 
     private static KvResult Execute(KvCommand.Cas cas, KeyTable keys)

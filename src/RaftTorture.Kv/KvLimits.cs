@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace RaftTorture.Kv;
 
 /// <summary>
@@ -47,7 +45,6 @@ public static class KvLimits
         KvCommand.Cas cas => AllowKey(cas.Key),
         KvCommand.Txn txn => Math.Max(txn.Compares.Length, Math.Max(txn.OnSuccess.Length, txn.OnFailure.Length)) <= MaxTxnItems
             && txn.Compares.All(compare => AllowKey(compare.Key)) && txn.OnSuccess.All(Allow) && txn.OnFailure.All(Allow),
-        _ => throw new UnreachableException($"{command}"),
     };
 
     private static bool AllowKey(string key) => key.Length <= MaxKeyChars;

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace RaftTorture.Kv;
 
 /// <summary>
@@ -61,7 +59,6 @@ public sealed class KvMachine
             LogCommand.Once once => KvExecution.Execute(once.Command, _keys),
             LogCommand.OpenSession open => OpenSession(index, open.TtlMs),
             LogCommand.CloseSession close => _sessions.Remove(close.Session) ? new KvResult.Done(null) : new KvResult.SessionExpired(),
-            _ => throw new UnreachableException($"{command}"),
         };
     }
 

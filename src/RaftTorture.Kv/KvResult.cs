@@ -3,12 +3,8 @@ using System.Collections.Immutable;
 namespace RaftTorture.Kv;
 
 /// <summary>The result of a command.</summary>
-public abstract record KvResult
+public closed record KvResult
 {
-    private KvResult()
-    {
-    }
-
     /// <summary>Done. <paramref name="Value"/> is what a get read (null: absent) or the sum of an incr; null for other writes.</summary>
     public sealed record Done(string? Value) : KvResult;
 

@@ -3,12 +3,8 @@ namespace RaftTorture.Kv;
 /// <summary>
 /// A command in the log: a client's command in its session, which makes it exactly-once (thesis 6.3), or the start or end of a session.
 /// </summary>
-public abstract record LogCommand
+public closed record LogCommand
 {
-    private LogCommand()
-    {
-    }
-
     /// <summary>Opens a session. Its number is the index of this entry, and therefore unique.</summary>
     /// <param name="TtlMs">
     /// The session expires after this much log time without a command. The leader writes its own setting into the entry. If each server

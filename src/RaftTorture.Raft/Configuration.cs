@@ -102,7 +102,7 @@ public sealed record Member(NodeId Id, bool IsVoter, LogIndex JoinedAt, string A
 /// <summary>
 /// One step from a configuration to the next. It changes at most one voter, so that old and new majorities overlap (thesis 4.1).
 /// </summary>
-public abstract record MembershipChange(NodeId Node)
+public closed record MembershipChange(NodeId Node)
 {
     /// <summary>Adds a server that receives the log but does not vote.</summary>
     public sealed record AddLearner(NodeId Node, string Address) : MembershipChange(Node);

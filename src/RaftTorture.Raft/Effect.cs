@@ -7,12 +7,8 @@ namespace RaftTorture.Raft;
 /// A reply that promises durability therefore comes after its <see cref="Persist"/>. Only a leader may send new entries before it has
 /// persisted them (thesis 10.2.1).
 /// </remarks>
-public abstract record Effect
+public closed record Effect
 {
-    private Effect()
-    {
-    }
-
     /// <summary>Write this to disk and flush it.</summary>
     /// <param name="HardState">The new term and vote, or null if they did not change.</param>
     /// <param name="Entries">Entries to store. They replace everything in the log from the first one's index on.</param>

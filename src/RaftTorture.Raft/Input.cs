@@ -3,12 +3,8 @@ using System.Collections.Immutable;
 namespace RaftTorture.Raft;
 
 /// <summary>An event that a server handles. The core takes one at a time.</summary>
-public abstract record Input
+public closed record Input
 {
-    private Input()
-    {
-    }
-
     /// <summary>Sets the clock without firing timers. Sent before the other inputs of a batch.</summary>
     /// <param name="NowMs">Milliseconds on the node's monotonic clock. Only differences matter.</param>
     /// <remarks>

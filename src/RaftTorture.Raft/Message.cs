@@ -3,12 +3,8 @@ using System.Collections.Immutable;
 namespace RaftTorture.Raft;
 
 /// <summary>A message from one server to another. Requests and replies are both one-way: no sender blocks on an answer.</summary>
-public abstract record Message
+public closed record Message
 {
-    private Message()
-    {
-    }
-
     /// <summary>The sender's term. For a pre-vote, the term in which it would start an election.</summary>
     public required Term Term { get; init; }
 

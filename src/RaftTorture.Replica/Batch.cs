@@ -28,7 +28,7 @@ public readonly record struct Greeted(NodeId Peer, Incarnation Incarnation)
 public readonly record struct Received(Message Message, Incarnation Incarnation);
 
 /// <summary>A request from a client or an operator. The id is unique until this replica restarts, and identifies the answer.</summary>
-public abstract record ClientRequest(long Id)
+public closed record ClientRequest(long Id)
 {
     /// <summary>A linearizable read. It is served by the leader and not logged.</summary>
     public sealed record Read(long Id, string Key) : ClientRequest(Id);

@@ -6,12 +6,8 @@ using RaftTorture.Raft;
 namespace RaftTorture.Replica;
 
 /// <summary>The outcome of a request, as far as this replica knows.</summary>
-public abstract record ClientAnswer
+public closed record ClientAnswer
 {
-    private ClientAnswer()
-    {
-    }
-
     /// <summary>Converts to the reply of the client API.</summary>
     /// <param name="locate">Returns the client address of a node, or null.</param>
     public KvReply ToReply(Func<NodeId, string?> locate) => this switch

@@ -1,12 +1,8 @@
 namespace RaftTorture.Checking.Core;
 
 /// <summary>The result of a search for a linearization.</summary>
-internal abstract record SearchResult
+internal closed record SearchResult
 {
-    private SearchResult()
-    {
-    }
-
     /// <param name="Order">A linearization of the operations. Unknown operations that did not take effect are omitted.</param>
     public sealed record Found(IReadOnlyList<int> Order) : SearchResult;
 

@@ -10,12 +10,8 @@ namespace RaftTorture.Checking.Explanations;
 /// <param name="calls">Calls of one object, in order of invocation.</param>
 internal delegate OrderSearchResult FindOrder(IReadOnlyList<Call> calls);
 
-internal abstract record OrderSearchResult
+internal closed record OrderSearchResult
 {
-    private OrderSearchResult()
-    {
-    }
-
     /// <param name="result">The result of a solver; null if it cannot tell.</param>
     /// <param name="calls">The calls to whose indexes it refers.</param>
     public static OrderSearchResult Of(SearchResult? result, IReadOnlyList<Call> calls) => result switch

@@ -5,12 +5,8 @@ namespace RaftTorture.Checking.Histories;
 
 /// <summary>A value in a history: absent, a number, a text, or a list of these (a cas has <c>[expected, new]</c>).</summary>
 /// <remarks>Values are compared by content.</remarks>
-public abstract record Value
+public closed record Value
 {
-    private Value()
-    {
-    }
-
     /// <summary>The key is absent, or the operation has no value.</summary>
     public static readonly Value Absent = new Nil();
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using RaftTorture.Checking.Histories;
@@ -52,6 +51,5 @@ internal static partial class ValueSyntax
         Value.Nil => "absent",
         Value.Text text => $"\"{text.Content}\"",
         Value.Number or Value.Items => value.ToString()!,
-        _ => throw new UnreachableException(),
     };
 }

@@ -9,12 +9,8 @@ using RaftTorture.Worlds;
 namespace RaftTorture.Docker.Networks;
 
 /// <summary>How the harness connects to nodes in containers.</summary>
-internal abstract record NodeReach
+internal closed record NodeReach
 {
-    private NodeReach()
-    {
-    }
-
     /// <summary>The harness connects to the nodes' own addresses, because it is in the network of the engine's machine.</summary>
     internal sealed record Direct : NodeReach;
 

@@ -9,12 +9,8 @@ namespace RaftTorture.Linux.Agent;
 [JsonDerivedType(typeof(Ask), "ask")]
 [JsonDerivedType(typeof(Cancel), "cancel")]
 [JsonDerivedType(typeof(End), "end")]
-internal abstract record ToAgent
+internal closed record ToAgent
 {
-    private ToAgent()
-    {
-    }
-
     /// <param name="Id">Identifies the reply. Never reused on a stream.</param>
     /// <param name="Name">The type of the request, as in <see cref="RequestKinds"/>.</param>
     public sealed record Ask(long Id, string Name, JsonElement Request) : ToAgent;
@@ -33,12 +29,8 @@ internal abstract record ToAgent
 [JsonDerivedType(typeof(Refusal), "refusal")]
 [JsonDerivedType(typeof(Canceled), "canceled")]
 [JsonDerivedType(typeof(Undone), "undone")]
-internal abstract record FromAgent
+internal closed record FromAgent
 {
-    private FromAgent()
-    {
-    }
-
     /// <summary>The first message: the agent accepts requests.</summary>
     public sealed record Ready : FromAgent;
 

@@ -1,12 +1,8 @@
 namespace RaftTorture.Lockstep;
 
 /// <summary>Something that the driver did or saw. Checks observe these events in order.</summary>
-internal abstract record ClusterEvent
+internal closed record ClusterEvent
 {
-    private ClusterEvent()
-    {
-    }
-
     public sealed record ScenarioStarted : ClusterEvent;
 
     /// <summary>An episode has reached its starting state, and its activity begins.</summary>

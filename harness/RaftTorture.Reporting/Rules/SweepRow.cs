@@ -6,7 +6,7 @@ using RaftTorture.Reporting.Exports;
 namespace RaftTorture.Reporting.Rules;
 
 /// <summary>One result of <c>rules</c> or <c>fuzz</c>. It is stored as a part of the verdict, with these values as its facts.</summary>
-public abstract record SweepRow
+public closed record SweepRow
 {
     private const string StoryFact = "story ";
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Workloads;
 
@@ -26,12 +25,8 @@ public sealed record Always<T>(Func<Context, T> Make) : IGenerator<T>
 }
 
 /// <summary>The answer of a generator.</summary>
-public abstract record Step<T>
+public closed record Step<T>
 {
-    private Step()
-    {
-    }
-
     /// <summary>Start this item now.</summary>
     /// <param name="Worker">The worker that performs it: one of <see cref="Context.Free"/>.</param>
     public sealed record Emit(T Item, int Worker, IGenerator<T> Then) : Step<T>
@@ -59,7 +54,6 @@ public abstract record Step<T>
         Emit emit => emit with { Then = around(emit.Then) },
         Pending pending => pending with { Then = around(pending.Then) },
         Done => this,
-        _ => throw new UnreachableException(),
     };
 }
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Diagnostics;
 using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Scenarios.Workloads;
@@ -129,12 +128,8 @@ public static class Functions
 }
 
 /// <summary>The outcome of an operation. Anything unclear is <see cref="Unknown"/>.</summary>
-public abstract record Completion
+public closed record Completion
 {
-    private Completion()
-    {
-    }
-
     /// <summary>The error of an operation that was not sent, because the system does not have it.</summary>
     public const string Unsupported = "not sent, because the system does not have it";
 
@@ -159,7 +154,6 @@ public abstract record Completion
         Ok ok => invocation with { Type = EventType.Ok, Value = ok.Value },
         Fail fail => invocation with { Type = EventType.Fail, Error = fail.Error, Observed = fail.Observed },
         Unknown unknown => invocation with { Type = EventType.Info, Error = unknown.Error },
-        _ => throw new UnreachableException(),
     };
 
     private static bool HasResult(string f) => f == Functions.Read

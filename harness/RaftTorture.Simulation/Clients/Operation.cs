@@ -5,7 +5,7 @@ using RaftTorture.Kv;
 namespace RaftTorture.Simulation.Clients;
 
 /// <summary>An operation on a register.</summary>
-public abstract record Operation(string Key)
+public closed record Operation(string Key)
 {
     /// <summary>The value that it writes if it succeeds; null if it writes none.</summary>
     public virtual string? Written => null;
@@ -66,7 +66,6 @@ internal sealed record ClientCommand(string F, string Key, KvCommand Command, Va
         Operation.Read read => Read(read.Key),
         Operation.Write write => Write(write.Key, write.Value),
         Operation.Cas cas => Cas(cas.Key, cas.Expected, cas.Value),
-        _ => throw new UnreachableException($"unknown operation {operation}"),
     };
 
     /// <summary>A command that is not a register operation, and so is not recorded in the history.</summary>

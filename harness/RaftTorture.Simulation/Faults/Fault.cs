@@ -7,7 +7,7 @@ namespace RaftTorture.Simulation.Faults;
 
 /// <summary>A simulated fault, which ends after a while. It is a value, so that a plan can be printed, repeated and shrunk.</summary>
 /// <param name="ForMs">Its duration, milliseconds; 0 if it has none.</param>
-public abstract record Fault(int ForMs)
+public closed record Fault(int ForMs)
 {
     /// <summary>The process is killed, and restarts at the end.</summary>
     public sealed record Kill(FaultTarget Aim, int ForMs) : AimedFault(Aim, ForMs);
@@ -124,7 +124,7 @@ public abstract record Fault(int ForMs)
 }
 
 /// <summary>A fault of one node.</summary>
-public abstract record AimedFault(FaultTarget Aim, int ForMs) : Fault(ForMs);
+public closed record AimedFault(FaultTarget Aim, int ForMs) : Fault(ForMs);
 
 /// <summary>The node that a fault targets: a given one, or the leader at that time.</summary>
 public readonly record struct FaultTarget(NodeId? Node)

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using RaftTorture.Raft;
 
 namespace RaftTorture.Simulation.Faults;
@@ -44,7 +43,6 @@ public static class FaultDescription
         Fault.Transfer transfer => $"the leader is asked to transfer its leadership{(transfer.Target is { } target ? $" to {target}" : "")}",
         Fault.Snapshot snapshot => $"{snapshot.Aim} is asked for a snapshot",
         Fault.ChangeMembers change => $"every leader is asked to {string.Join(", and then to ", change.Changes.Select(Of))}",
-        _ => throw new UnreachableException($"unknown fault {fault}"),
     };
 
     internal static string Of(MembershipChange change) => change switch
@@ -53,6 +51,5 @@ public static class FaultDescription
         MembershipChange.Promote => $"promote {change.Node} to a voter",
         MembershipChange.Demote => $"demote {change.Node} to a learner",
         MembershipChange.Remove => $"remove {change.Node}",
-        _ => throw new UnreachableException($"unknown change {change}"),
     };
 }

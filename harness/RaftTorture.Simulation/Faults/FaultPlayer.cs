@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using RaftTorture.Raft;
 using RaftTorture.Replica;
 using RaftTorture.Simulation.Nodes;
@@ -79,7 +78,6 @@ internal sealed class FaultPlayer(SimulatedCluster cluster, int maxDisksLost = 1
         Fault.Transfer transfer => Do(() => cluster.Leader?.Ask(id => new ClientRequest.Transfer(id, transfer.Target), Ignore)),
         Fault.Snapshot snapshot => Do(() => Up(snapshot.Aim)?.Ask(id => new ClientRequest.Snapshot(id), Ignore)),
         Fault.ChangeMembers change => Do(() => Change(change.Changes)),
-        _ => throw new UnreachableException($"unknown fault {fault}"),
     };
 
     private SimulatedNode At(FaultTarget target) => target.Node is { } node ? cluster[node] : cluster.Leader ?? cluster.Nodes[0];

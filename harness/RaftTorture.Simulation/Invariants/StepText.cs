@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Diagnostics;
 using RaftTorture.Kv;
 using RaftTorture.Raft;
 
@@ -22,7 +21,6 @@ internal static class StepText
         Input.SnapshotTaken taken => $"has a snapshot up to {Of(taken.Snapshot)} on disk",
         Input.SnapshotReceived received => $"has received the snapshot up to {Of(received.Snapshot)}",
         Input.SnapshotSpoiled spoiled => $"finds the snapshot of stream {spoiled.Stream} damaged",
-        _ => throw new UnreachableException($"unknown input {input}"),
     };
 
     public static string Of(Effect effect) => effect switch
@@ -44,7 +42,6 @@ internal static class StepText
         Effect.InstallSnapshot install => $"install the snapshot up to {Of(install.Snapshot)}{(install.KeepsLog ? "" : ", remove the log")}",
         Effect.DataLost lost => $"{lost.Follower} has lost entries: it had {lost.Acknowledged}, and now {lost.Held}",
         Effect.RoleChanged changed => $"is {changed.Role} of term {changed.Term}, leader is {Of(changed.Leader)}",
-        _ => throw new UnreachableException($"unknown effect {effect}"),
     };
 
     public static string Of(Message message) => message switch
@@ -69,7 +66,6 @@ internal static class StepText
         Message.ReadIndexRequest request => $"at which index may I read? term {request.Term}",
         Message.ReadIndexReply { Index: { } index } reply => $"read at {index}, term {reply.Term}",
         Message.ReadIndexReply reply => $"I am not the leader, term {reply.Term}",
-        _ => throw new UnreachableException($"unknown message {message}"),
     };
 
     /// <summary>What an entry contains: a command, a list of members, or <c>-</c> for the empty entry of a new leader.</summary>

@@ -70,7 +70,6 @@ internal sealed class StoreSpecification
         KvCommand.Cas cas => cas.Key.Length > MaxKeyChars,
         KvCommand.Txn txn => new[] { txn.Compares.Length, txn.OnSuccess.Length, txn.OnFailure.Length }.Max() > MaxListItems
             || txn.Compares.Any(compare => compare.Key.Length > MaxKeyChars) || txn.OnSuccess.Concat(txn.OnFailure).Any(IsTooLong),
-        _ => throw new UnreachableException($"{command}"),
     };
 
     private static (Data After, KvResult Result) Run(Data data, KvCommand command) => command switch
@@ -86,7 +85,6 @@ internal sealed class StoreSpecification
             ? Store(data, cas.Key, cas.Value)
             : (data, new KvResult.CasMiss(found)),
         KvCommand.Txn txn => RunTransaction(data, txn),
-        _ => throw new UnreachableException($"{command}"),
     };
 
     private static (Data After, KvResult Result) Store(Data data, string key, string value) =>

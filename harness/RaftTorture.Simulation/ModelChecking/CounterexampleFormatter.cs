@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using RaftTorture.Raft;
 using RaftTorture.Simulation.Invariants;
 
@@ -45,7 +44,6 @@ internal sealed class CounterexampleFormatter(ModelBounds bounds, NodeStateCache
         NodeInput.Read => $"n{move.Node + 1} is asked to read",
         NodeInput.Remove remove => $"n{move.Node + 1} is asked to remove {remove.Member}",
         NodeInput.Hear hear => $"{(move.IsLoss ? "lost" : "delivered late")}: {Of(hear.Message)}",
-        _ => throw new UnreachableException($"unknown input {input}"),
     };
 
     /// <summary>Describes which nodes can communicate and which message is late, as in <c> [with n2 n3; late: ...]</c>.</summary>

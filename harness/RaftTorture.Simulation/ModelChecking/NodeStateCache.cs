@@ -76,12 +76,8 @@ internal sealed class NodeStateCache(ModelBounds bounds, ReplicaHooks hooks, Sta
 internal sealed record NodeState(NodeView View, Recovered DiskState, ImmutableList<NodeInput> Since, bool MayRead, string Name);
 
 /// <summary>An input to a node of the model.</summary>
-internal abstract record NodeInput
+internal closed record NodeInput
 {
-    private NodeInput()
-    {
-    }
-
     public sealed record ElectionTimeout : NodeInput;
 
     /// <summary>A leader's heartbeat is due.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using RaftTorture.Raft;
 
 namespace RaftTorture.Simulation.Networks;
@@ -33,6 +32,5 @@ internal static class MessageKinds
         Message.AppendReply => MessageKind.AppendReply,
         Message.InstallSnapshot or Message.SnapshotReply => MessageKind.Snapshot,
         Message.TimeoutNow or Message.ReadIndexRequest or Message.ReadIndexReply => MessageKind.Other,
-        _ => throw new UnreachableException($"unknown message {message}"),
     };
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using RaftTorture.Raft;
 using RaftTorture.Simulation.Faults;
 using RaftTorture.Simulation.Runs;
@@ -7,7 +6,7 @@ namespace RaftTorture.Simulation.Shrinking;
 
 /// <summary>An event that can be removed from a run, to test whether it caused the finding.</summary>
 /// <param name="AtUs">When it happens, virtual time.</param>
-public abstract record RunEvent(long AtUs)
+public closed record RunEvent(long AtUs)
 {
     /// <summary>What happened, as a clause.</summary>
     public abstract string Words { get; }
@@ -112,6 +111,5 @@ internal static class MessageWords
         Message.TimeoutNow => $"{message.To} was asked by {message.From} to take over the leadership",
         Message.ReadIndexRequest => $"{message.To} received a ReadIndex request from {message.From}",
         Message.ReadIndexReply => $"{message.To} received a ReadIndex reply from {message.From}",
-        _ => throw new UnreachableException($"unknown message {message}"),
     };
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
@@ -90,14 +89,10 @@ internal sealed class SingleSendHttp : IDisposable
 }
 
 /// <summary>The outcome of a request.</summary>
-internal abstract record HttpOutcome
+internal closed record HttpOutcome
 {
     /// <summary>The limit of a body after decompression. A larger one counts as no answer.</summary>
     public const int MaxBodyBytes = 256 << 20;
-
-    private HttpOutcome()
-    {
-    }
 
     /// <summary>The answer, or why there is none, for messages.</summary>
     public string Describe() => this switch
@@ -105,7 +100,6 @@ internal abstract record HttpOutcome
         Answered answer => answer.Quote(),
         NotSent notSent => notSent.Why,
         NoAnswer noAnswer => noAnswer.Why,
-        _ => throw new UnreachableException($"{this}"),
     };
 
     /// <param name="Status">Such as 200, or a <see cref="GrpcStatus"/>.</param>

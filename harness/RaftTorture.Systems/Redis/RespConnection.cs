@@ -78,12 +78,8 @@ internal sealed class RespConnection(Stream stream) : IDisposable
 }
 
 /// <summary>A reply in Redis's protocol (RESP2).</summary>
-internal abstract record RespReply
+internal closed record RespReply
 {
-    private RespReply()
-    {
-    }
-
     /// <summary>A simple or a bulk string; null for a missing value.</summary>
     public sealed record Text(string? Content) : RespReply;
 

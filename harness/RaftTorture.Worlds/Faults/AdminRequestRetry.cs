@@ -73,7 +73,6 @@ internal sealed class AdminRequestRetry
         AdminReply.Refused refused => $"refused, {refused.Reason}",
         AdminReply.BadRequest bad => $"bad request, {bad.Reason}",
         AdminReply.Unknown unknown => $"unknown, {unknown.Reason}",
-        _ => throw new UnreachableException($"{reply}"),
     };
 
     private string WithReplies(string evidence) =>

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -32,7 +31,6 @@ internal static class JsonValues
         Value.Number number => JsonValue.Create(number.Content),
         Value.Text text => JsonValue.Create(text.Content),
         Value.Items items => new JsonArray([.. items.Content.Select(ToJson)]),
-        _ => throw new UnreachableException($"{value}"),
     };
 
     /// <summary>

@@ -115,7 +115,7 @@ internal sealed record ContainerRights
 }
 
 /// <param name="Target">Its path in the container.</param>
-internal abstract record ContainerMount(string Target)
+internal closed record ContainerMount(string Target)
 {
     /// <summary>A volume, or a file or directory of the engine's machine. What a node writes there survives its restarts.</summary>
     /// <param name="Copy">Its initial content. No node writes there.</param>

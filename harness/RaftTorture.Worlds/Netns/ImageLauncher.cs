@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using RaftTorture.Linux.Containers;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Systems;
@@ -131,7 +130,6 @@ internal sealed class ImageLauncher(ExportedContainers containers, IReadOnlyList
             ContainerMount.Copied copied => Bind(copied.IsReadOnly ? copied.Copy : VolumeIn(layer, n), mount.Target, copied.IsReadOnly),
             ContainerMount.OnDisk => (mount.Target, setup.Rebind),
             ContainerMount.Tmpfs tmpfs => (mount.Target, path => setup.Mount("tmpfs", path, tmpfs.Options, tmpfs.Data)),
-            _ => throw new UnreachableException(),
         }));
         var resolved = mounts.Select(each => each with { Target = container.Resolve(each.Target) });
         foreach (var (path, mountAt) in resolved.OrderBy(each => each.Target.Length))

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -39,12 +38,8 @@ public static class MemberChange
 [JsonDerivedType(typeof(Refused), "refused")]
 [JsonDerivedType(typeof(Unknown), "unknown")]
 [JsonDerivedType(typeof(BadRequest), "bad-request")]
-public abstract record AdminReply
+public closed record AdminReply
 {
-    private AdminReply()
-    {
-    }
-
     /// <summary>The HTTP status of this reply.</summary>
     /// <remarks>
     /// Not-leader is 421 (Misdirected Request) instead of a redirect, because a node does not know the admin ports of the others.
@@ -57,7 +52,6 @@ public abstract record AdminReply
         Refused => 409,
         NotLeader => 421,
         Unknown => 503,
-        _ => throw new UnreachableException($"{GetType()}"),
     };
 
     /// <summary>The request is done: the change is committed, leadership is transferred, or the snapshot is durable.</summary>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Diagnostics;
 using System.Text.Json.Serialization;
 
 namespace RaftTorture.Kv.Api;
@@ -23,12 +22,8 @@ namespace RaftTorture.Kv.Api;
 [JsonDerivedType(typeof(StaleSequence), "stale-sequence")]
 [JsonDerivedType(typeof(SessionExpired), "session-expired")]
 [JsonDerivedType(typeof(BadRequest), "bad-request")]
-public abstract record KvReply
+public closed record KvReply
 {
-    private KvReply()
-    {
-    }
-
     /// <summary>The HTTP status of this reply.</summary>
     [JsonIgnore]
     public int HttpStatus => this switch
@@ -40,7 +35,6 @@ public abstract record KvReply
         SessionExpired => 410,
         Overloaded => 429,
         NoLeader or Unknown => 503,
-        _ => throw new UnreachableException($"{GetType()}"),
     };
 
     /// <summary>Converts the result of the state machine.</summary>
@@ -54,7 +48,6 @@ public abstract record KvReply
         KvResult.TooLong tooLong => new TooLong(tooLong.Key),
         KvResult.StaleSequence stale => new StaleSequence(stale.LastSequence),
         KvResult.SessionExpired => new SessionExpired(),
-        _ => throw new UnreachableException($"{result}"),
     };
 
     /// <summary>Done. The value is what a get read (null: absent) or the sum of an incr; null for other writes.</summary>

@@ -67,7 +67,6 @@ public sealed record KvRequest
             Then = [.. txn.OnSuccess.Select(KvOperationDto.From)],
             Else = [.. txn.OnFailure.Select(KvOperationDto.From)],
         },
-        _ => throw new UnreachableException($"{command}"),
     };
 
     /// <summary>Validates the request and converts it.</summary>
@@ -111,12 +110,8 @@ public static class KvOp
 }
 
 /// <summary>What a client request asks for.</summary>
-public abstract record KvCall
+public closed record KvCall
 {
-    private KvCall()
-    {
-    }
-
     /// <summary>A linearizable read, outside the log and outside any session.</summary>
     public sealed record Read(string Key) : KvCall;
 
@@ -178,7 +173,6 @@ public sealed record KvOperationDto(
         KvCommand.Delete => new KvOperationDto(KvOp.Delete, command.Key),
         KvCommand.Append append => new KvOperationDto(KvOp.Append, append.Key, append.Suffix),
         KvCommand.Incr incr => new KvOperationDto(KvOp.Incr, incr.Key, Delta: incr.Delta),
-        _ => throw new UnreachableException($"{command}"),
     };
 
     /// <summary>Converts to a command. Only for requests that <see cref="KvRequestValidator"/> accepts.</summary>

@@ -115,8 +115,8 @@ public sealed class FileDisk : IDisk, IDisposable
         public void Truncate(long lengthBytes) => RandomAccess.SetLength(handle, lengthBytes);
 
         /// <remarks>
-        /// On Linux this calls fsync directly, because .NET 10 ignores all its errors: the native function returns whether fsync failed,
-        /// but its caller checks for -1. A node that continued would acknowledge entries that are not on its disk.
+        /// On Linux this calls fsync directly, because .NET ignores EROFS, which a file system returns after an error has made it
+        /// read-only. A node that continued would acknowledge entries that are not on its disk.
         /// </remarks>
         public void Flush()
         {

@@ -4,7 +4,7 @@ using RaftTorture.Replica.Wire;
 namespace RaftTorture.Replica.Storage;
 
 /// <summary>A record in a batch. See <see cref="StorageFormat"/>.</summary>
-internal abstract record LogRecord
+internal closed record LogRecord
 {
     private const byte HardStateType = 1;
     private const byte EntryType = 2;
@@ -12,10 +12,6 @@ internal abstract record LogRecord
     private const byte DiskBindingType = 4;
     private const byte FoundingType = 5;
     private const byte CheckpointType = 6;
-
-    private LogRecord()
-    {
-    }
 
     public sealed record State(HardState HardState) : LogRecord;
 

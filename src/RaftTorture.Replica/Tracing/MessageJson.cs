@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using RaftTorture.Raft;
 
@@ -104,7 +103,6 @@ internal static class MessageJson
         Message.TimeoutNow => new("MsgTimeoutNow"),
         Message.ReadIndexRequest => new("MsgReadIndex"),
         Message.ReadIndexReply reply => new("MsgReadIndexResp") { Index = reply.Index ?? LogIndex.Zero, IsRejection = reply.Index is null },
-        _ => throw new UnreachableException($"unknown message {message}"),
     };
 
     private readonly record struct Fields(string Type)

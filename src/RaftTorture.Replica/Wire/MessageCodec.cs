@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Diagnostics;
 using RaftTorture.Raft;
 
 namespace RaftTorture.Replica.Wire;
@@ -70,7 +69,6 @@ public static partial class MessageCodec
         Message.TimeoutNow => TimeoutNow,
         Message.ReadIndexRequest => ReadIndexRequest,
         Message.ReadIndexReply => ReadIndexReply,
-        _ => throw new UnreachableException($"{message}"),
     };
 
     private static byte ReadKind(ref WireReader reader)

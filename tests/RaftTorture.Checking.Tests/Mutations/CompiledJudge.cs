@@ -20,7 +20,7 @@ internal static class CompiledJudge
         + "global using System.Threading; global using System.Threading.Tasks; global using NUnit.Framework; "
         + "global using RaftTorture.TestKit;";
 
-    private static readonly CSharpParseOptions Parsing = new(LanguageVersion.CSharp14);
+    private static readonly CSharpParseOptions Parsing = new(LanguageVersion.Latest);
 
     /// <summary>The unmodified checker, with one syntax tree per file. Each mutation replaces one tree.</summary>
     private static readonly Lazy<CSharpCompilation> Whole = new(() => Of(Resources().Select(name => (name, Read(name)))));

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using RaftTorture.Checking.Histories;
 
@@ -13,7 +12,6 @@ public static class EdnPrinter
         Value.Number number => number.ToString(),
         Value.Text text => Text(text.Content),
         Value.Items items => $"[{string.Join(' ', items.Content.Select(Of))}]",
-        _ => throw new UnreachableException(),
     };
 
     /// <summary>A quoted string.</summary>

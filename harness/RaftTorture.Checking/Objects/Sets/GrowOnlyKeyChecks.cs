@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Core;
 using RaftTorture.Checking.Histories;
@@ -66,7 +65,6 @@ internal sealed class GrowOnlyKeyChecks(string checker, string f, Growth growth,
             GrowOnlyJudgement.Open { IsDecided: true } when !mustReadBack => (null, 0),
             GrowOnlyJudgement.Open open => (Unknown(key, open.Words), 0),
             GrowOnlyJudgement.Broken => Reject(key, collection),
-            _ => throw new UnreachableException(),
         };
     }
 

@@ -159,12 +159,8 @@ internal sealed record CollectionRead(Call Call, Value.Items Elements)
 }
 
 /// <summary>A problem with a collection.</summary>
-internal abstract record GrowOnlyJudgement
+internal closed record GrowOnlyJudgement
 {
-    private GrowOnlyJudgement()
-    {
-    }
-
     public static Broken Because(ViolationClass kind, string sentence, params Call[] named) =>
         new(new Reason(kind, sentence) { Named = named });
 

@@ -170,7 +170,7 @@ internal sealed class GobDecoder(Func<long, ReadOnlyMemory<byte>> read)
 
     private ReadOnlyMemory<byte> Take(long count) => Bytes.Take(ref _block, count);
 
-    private abstract record GobType;
+    private closed record GobType;
 
     private sealed record Struct(string Name, params (string Name, long Type)[] Fields) : GobType;
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using RaftTorture.Scenarios.Plans;
@@ -7,13 +6,9 @@ using RaftTorture.Scenarios.Plans;
 namespace RaftTorture.Scenarios.Faults.Explicit;
 
 /// <summary>One line of a plan's <see cref="Plan.Scenario"/>. Each step begins when the one before has ended.</summary>
-public abstract record ScenarioStep
+public closed record ScenarioStep
 {
     private const double MaxWaitMs = 86_400_000;
-
-    private ScenarioStep()
-    {
-    }
 
     /// <summary>The line in a plan.</summary>
     public string Text => this switch
@@ -25,7 +20,6 @@ public abstract record ScenarioStep
         WaitForLeader => "wait for new leader",
         WaitForService => "wait for service",
         Repeat => "repeat",
-        _ => throw new UnreachableException(),
     };
 
     /// <summary>The nodes and roles that it names.</summary>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Diagnostics;
 using RaftTorture.Scenarios.Faults.Explicit;
 
 namespace RaftTorture.Scenarios.Faults.Paced;
@@ -43,7 +42,6 @@ internal sealed class ScenarioScript(Scene scene, SeededRandom random)
         ScenarioStep.WaitForService => scene.AwaitService(),
         // The wait lets time pass, or a round in which every step is skipped would never end.
         ScenarioStep.Repeat => new Move.Call([new Move.Call(Heal(new(null, []))), new Move.Wait(() => false, MillisecondNs)]),
-        _ => throw new UnreachableException(),
     };
 
     private IEnumerable<Move> Inject(ScenarioStep.Inject step, int index)

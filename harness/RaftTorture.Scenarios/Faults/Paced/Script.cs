@@ -49,12 +49,8 @@ internal sealed class Script(Scene scene, IEnumerable<Move> moves, long limitNs 
 }
 
 /// <summary>One step of a <see cref="Script"/>.</summary>
-internal abstract record Move
+internal closed record Move
 {
-    private Move()
-    {
-    }
-
     public static implicit operator Move(Fault fault) => new Apply(fault);
 
     /// <summary>Applies a fault or a heal. The script continues when the result of its confirmation is known.</summary>

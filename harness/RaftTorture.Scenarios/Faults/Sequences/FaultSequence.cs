@@ -31,12 +31,8 @@ public delegate Fault? DrawStage(FaultSequenceContext context, ref SeededRandom 
 public sealed record FaultSequenceContext(ImmutableArray<string> Nodes, ClusterView Cluster, ImmutableArray<Fault> Done);
 
 /// <summary>One stage of a fault sequence.</summary>
-public abstract record Stage
+public closed record Stage
 {
-    private Stage()
-    {
-    }
-
     /// <summary>Applies a fault.</summary>
     public sealed record Strike(DrawStage Draw) : Stage;
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Diagnostics;
 using RaftTorture.Scenarios.Faults.Points;
 using RaftTorture.Scenarios.Generators;
 
@@ -13,12 +12,8 @@ public readonly record struct TriggerObservation(string What, long AtNs)
 }
 
 /// <summary>The condition of a trigger.</summary>
-public abstract record Condition
+public closed record Condition
 {
-    private Condition()
-    {
-    }
-
     /// <summary>The text that may follow <c>when</c>.</summary>
     public static ImmutableArray<string> Forms { get; } =
         ["leader-elected", "follower-behind ENTRIES", "snapshot-sent", "message KIND N", "write-in-flight", "log-matches REGEX"];
@@ -33,7 +28,6 @@ public abstract record Condition
         WriteInFlight => "write-in-flight",
         LogMatches log => $"log-matches {log.Pattern}",
         AtPoint point => point.Strike.Text,
-        _ => throw new UnreachableException(),
     };
 
     /// <summary>Whether the condition depends on the status that nodes report, so that they must be polled often.</summary>
@@ -59,7 +53,6 @@ public abstract record Condition
             : null,
         AtPoint => null,
         WriteInFlight => now.Writes.MaxBy(write => write.AtNs) is { } write ? new TriggerObservation($"write-in-flight: of {write.Key} through {write.Node}", write.AtNs) : null,
-        _ => throw new UnreachableException(),
     };
 
     /// <summary>Whether the observation still holds after a delay. A write may have been answered since.</summary>

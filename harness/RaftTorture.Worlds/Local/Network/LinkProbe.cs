@@ -103,7 +103,7 @@ internal sealed class LinkProbe : IDisposable
 }
 
 /// <param name="Ms">The duration of the probe, milliseconds.</param>
-internal abstract record ProbeResult(double Ms)
+internal closed record ProbeResult(double Ms)
 {
     /// <summary>The bytes arrived at the other end.</summary>
     public sealed record Delivered(double Ms) : ProbeResult(Ms);
@@ -125,7 +125,6 @@ internal abstract record ProbeResult(double Ms)
         Delivered => "delivered after",
         Silent => "silent for",
         Reset => "reset after",
-        _ => throw new UnreachableException(),
     };
 
     private static string Range(IEnumerable<ProbeResult> alike)
