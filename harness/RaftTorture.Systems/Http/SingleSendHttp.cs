@@ -118,7 +118,7 @@ internal closed record HttpOutcome
         /// <summary>Null if they are not known.</summary>
         public HttpResponseHeaders? Headers { get; init; }
 
-        /// <summary>The body's content coding, such as <c>zstd</c>, if it could not be decoded. The body is then empty.</summary>
+        /// <summary>The body's content coding, such as <c>compress</c>, if it could not be decoded. The body is then empty.</summary>
         public string? UndecodedCoding { get; init; }
 
         /// <summary>The status and the start of the body in one line, for messages.</summary>

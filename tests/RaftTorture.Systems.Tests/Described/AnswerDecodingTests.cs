@@ -21,16 +21,17 @@ public sealed class AnswerDecodingTests
     [TestCase("zlib", "deflate")]
     [TestCase("raw", "deflate")]
     [TestCase("br", "br")]
+    [TestCase("zstd", "zstd")]
     public async Task A_compressed_body_is_decoded(string format, string header) =>
         Assert.That(await ReadAsync(Compress(Plain, format), coding: header), Is.EqualTo(Right));
 
     [Test]
     public async Task An_unknown_encoding_is_reported() => Assert.That(
-        await ReadAsync(Plain, coding: "zstd"),
-        Is.TypeOf<Completion.Fail>().With.Property("Error").Contains("'zstd', which could not be decoded"));
+        await ReadAsync(Plain, coding: "compress"),
+        Is.TypeOf<Completion.Fail>().With.Property("Error").Contains("'compress', which could not be decoded"));
 
     [Test]
-    public async Task A_damaged_body_fails_the_read([Values("gzip", "deflate", "br")] string coding) =>
+    public async Task A_damaged_body_fails_the_read([Values("gzip", "deflate", "br", "zstd")] string coding) =>
         Assert.That(await ReadAsync([0xFF, 0xFF, 0xFF, .. Plain], coding: coding), Is.TypeOf<Completion.Fail>());
 
     [TestCase("windows-1251", new byte[] { 0xED, 0xE5, 0xF2 })]
@@ -107,6 +108,7 @@ public sealed class AnswerDecodingTests
             "gzip" => new GZipStream(packed, CompressionMode.Compress),
             "zlib" => new ZLibStream(packed, CompressionMode.Compress),
             "raw" => new DeflateStream(packed, CompressionMode.Compress),
+            "zstd" => new ZstandardStream(packed, CompressionMode.Compress),
             _ => new BrotliStream(packed, CompressionMode.Compress),
         })
         {
