@@ -23,6 +23,9 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           global-json-file: global.json
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
       # Ubuntu denies user namespaces to programs without an AppArmor profile, and the netns world of an ordinary user needs them.
       # Containers and user namespaces cannot load all kernel modules that faults use.
       - name: Prepare the kernel

@@ -75,7 +75,7 @@ public sealed class RecordedCall
         EndWith(result, end);
         return result;
 
-        // Overloads for Task and ValueTask would make every async lambda ambiguous before C# 13.
+        // Reflection is needed, because the type of the task's result is not a type parameter here.
         T Invoke(string method) => (T)typeof(RecordedCall).GetMethod(method, BindingFlags.Instance | BindingFlags.NonPublic)!
             .MakeGenericMethod(type.GenericTypeArguments).Invoke(this, [result, end])!;
     }
