@@ -51,10 +51,11 @@ internal static class SystemCalls
     }
 
     /// <summary>Opens a regular file or a directory, and keeps its access time. Null for anything else, or if it is gone.</summary>
+    /// <remarks>It must not have O_NONBLOCK, because <see cref="RandomAccess"/> then ignores the offset of a read.</remarks>
     public static SafeFileHandle? TryOpenData(string path)
     {
-        const int nonBlocking = 0x800, noAccessTime = 0x40000;
-        return TypeOf(path) is RegularFile or DirectoryFile ? TryOpen(path, ReadOnly | nonBlocking | noAccessTime) : null;
+        const int noAccessTime = 0x40000;
+        return TypeOf(path) is RegularFile or DirectoryFile ? TryOpen(path, ReadOnly | noAccessTime) : null;
     }
 
     /// <summary>False for a device, a pipe or a socket, which .NET takes for files.</summary>

@@ -55,6 +55,7 @@ public sealed partial class PowerCutStateTests
     [TestCase(AppendPages, Gap, "a=100o+3996n+4096_+7908n", "page 2 of 4 is lost")]
     [TestCase($"{AppendPages}; fsync(f); pwrite(f, b'x' * 8192, 4096)", Head, "a=100o+3996n+4096x+7908n", "page 2 of 2 is lost")]
     [TestCase($"posix_fallocate(f, 0, 20480); fsync(f); {AppendPages}", Head, "a=100o+8092n+12288_", "2 of 4 pages are lost")]
+    [Smoke]
     public async Task A_torn_write_keeps_whole_pages(string change, PowerTail tail, string files, string loss)
     {
         await using var rig = await StartAsync(change);
@@ -95,6 +96,7 @@ public sealed partial class PowerCutStateTests
 
     [TestCase("fsync(f)", "a=100o+16000_")]
     [TestCase("pwrite(f, b'n' * 16000, 100); fsync(f)", "a=100o+16000n")]
+    [Smoke]
     public async Task After_a_failed_fsync_a_second_one_stores_only_what_was_written_again(string retry, string files)
     {
         await using var rig = await StartAsync(AppendPages);
