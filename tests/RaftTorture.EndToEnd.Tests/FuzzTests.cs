@@ -121,7 +121,7 @@ public class FuzzTests : SweepFixture
     }
 
     [Test]
-    public async Task An_unsupported_activity_is_unknown_and_the_missing_power_cuts_are_reported()
+    public async Task An_unsupported_activity_is_unknown()
     {
         using var run = TortureRun.StartFuzz(Privileges.Under(Privileges.OfUser), "--system", TinyRaft(), "--activity", "transfer");
 
@@ -130,7 +130,18 @@ public class FuzzTests : SweepFixture
         Assert.That(exitCode, Is.EqualTo(ExitCode.Unknown), output + error);
         var skipped = XDocument.Load(Path.Combine(run.RunDirectory, "junit.xml")).Descendants("skipped").ToList();
         Assert.That(skipped.Select(each => each.Attribute("message")!.Value), Has.Exactly(3).Contains("Add 'transfer' under"));
-        Assert.That($"{run.Results()}", Does.Contain("power cuts need root"));
+    }
+
+    [Test]
+    public async Task A_power_cut_without_root_is_unknown()
+    {
+        const string episode = "catch-up/behind: power-cut at end";
+        using var run = TortureRun.StartFuzz(Privileges.Under(Privileges.OfUser), "--system", TinyRaft(), "--episode", episode);
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(ExitCode.Unknown), output + error);
+        Assert.That($"{run.Results()}", Does.Contain("power-cuts"));
     }
 
     [Test, Smoke]
