@@ -195,7 +195,7 @@ public class RulesTests : SweepFixture
         var cases = XDocument.Load(Path.Combine(run.RunDirectory, "junit.xml")).Descendants("testcase").ToList();
         Assert.That(cases.Select(each => each.Attribute("name")!.Value), Is.EqualTo(["durable-vote", "late-request", "durable-entry"]));
         var whySkipped = cases.Select(each => each.Element("skipped")?.Attribute("message")!.Value ?? "");
-        Assert.That(whySkipped.Select(why => why.Contains("needs a power cut")), Is.EqualTo([true, false, true]));
+        Assert.That(whySkipped.Select(why => why.Contains("root")), Is.EqualTo([true, false, true]));
         Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "results.sarif")), Does.Not.Contain("durable-entry"));
         Assert.That(TortureRun.ProcessesWith(Folder), Is.Empty);
     }
