@@ -70,4 +70,20 @@ internal sealed class LateMessageTests
                select RunEpisodes(system, plain.Conductor.Profile, [episode], seed: 2).Verdict,
         ];
     }
+
+    [TestCase("small batches", "members/deposed clients=2 lag=2: late at message 3, read second +28, half-delivered third +2", 1)]
+    [TestCase(
+        "plain",
+        "members/remove clients=2 lag=1 values=1633 buffer=8171: "
+        + "late at message 3, left-behind leader +3, half-delivered node +2, timeouts third +28",
+        3)]
+    public void A_membership_change_continues_at_a_leader_that_was_re_elected_unnoticed(string design, string episode, int seed)
+    {
+        var system = MemorySystem.CorrectForEpisodes.Single(each => each.Name == design) with { HasOperator = true };
+        var profile = RunEpisodes(system, "members/remove").Trial.Conductor.Profile;
+
+        var (verdict, _, story) = RunEpisodes(system, profile, [Episode.Parse(episode)], (ulong)seed);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), string.Join('\n', [.. story, verdict.Summary]));
+    }
 }

@@ -294,6 +294,13 @@ internal sealed class MembershipChanges(Conductor c)
     /// <summary>Provides what a change may be waiting for: a write in the leader's term, or the completion of another change.</summary>
     private void Unblock(Replacement waiting)
     {
+        // A leader that was re-elected between two status queries gets no request until it has acknowledged a write.
+        foreach (var claimant in ActiveNodes.Where(node => node is { ClaimsToLead: true, IsClaimDoubtful: true }))
+        {
+            if (c.WriteUntilOk(claimant, [.. ActiveNodes.Except([claimant])], elections: 1))
+                c.Status.ConfirmClaim(claimant);
+        }
+
         if (waiting is { Stage: Stage.Removing, Evidence: not null })
             Check.RequireKept();
         else if (Leader is { } leader)
