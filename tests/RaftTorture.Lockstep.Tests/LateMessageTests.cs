@@ -3,6 +3,7 @@ using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Raft;
 using RaftTorture.Replica;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.TestKit;
 using static RaftTorture.Lockstep.Tests.EpisodeTableTests;
 
 namespace RaftTorture.Lockstep.Tests;
@@ -85,5 +86,18 @@ internal sealed class LateMessageTests
         var (verdict, _, story) = RunEpisodes(system, profile, [Episode.Parse(episode)], (ulong)seed);
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), string.Join('\n', [.. story, verdict.Summary]));
+    }
+
+    [Test]
+    public async Task The_wait_for_a_step_down_ends_if_the_leader_is_isolated_and_its_clock_stands_still()
+    {
+        var c = RunEpisodes(Operated, "transfer/equal").Trial.Conductor;
+        var leader = ClusterActions.LeaderAmong(c.All)!;
+        var beforeNs = leader.TickedNs;
+        leader.IsIsolated = true;
+
+        await Task.Run(() => c.StepDown(leader)).WaitAsync(Hang.Limit);
+
+        Assert.That(leader.TickedNs, Is.EqualTo(beforeNs));
     }
 }

@@ -124,7 +124,7 @@ internal static class ElectionActions
         if (c.Profile.StepDownNs is not { } ns || (ns > 2 * LongestTimeout * c.Profile.ElectionNs && !c.Profile.HasPreVotes))
             ns = c.Abilities.ReportsLeader ? 0 : c.Profile.ElectionNs;
         var limitNs = leader.TickedNs + (LongestTimeout * ns);
-        while (leader.TickedNs < limitNs && leader.Leads)
+        while (leader.IsPresent && leader.TickedNs < limitNs && leader.Leads)
             c.Tick(leader);
     }
 
@@ -280,7 +280,7 @@ internal static class ElectionActions
         var term = candidate.Term;
         var leader = c.Status.LeaderOf(term) ?? Array.Find(c.All, node => node.Leads);
         var endNs = leader is null || leader == candidate ? 0 : candidate.ClockNs - candidate.SilenceNs(leader) + c.Profile.ElectionNs;
-        while (candidate.ClockNs <= endNs && !HasCampaigned())
+        while (candidate.IsPresent && candidate.ClockNs <= endNs && !HasCampaigned())
         {
             foreach (var voter in voters)
                 c.Tick(voter);
