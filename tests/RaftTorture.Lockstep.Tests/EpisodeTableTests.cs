@@ -45,6 +45,19 @@ internal sealed class EpisodeTableTests
     }
 
     [Test]
+    public void No_node_is_wiped_after_the_cluster_has_dropped_another_voter()
+    {
+        var system = CorrectForEpisodes.Single(each => each.Name == "a silent voter is removed") with { HasOperator = true };
+        var episode = Episode.Parse("members/via-follower clients=2 lag=29 values=244: left-behind at disk 1, writes node +38");
+        var profile = RunEpisodes(system, "members/remove").Trial.Conductor.Profile;
+
+        var (verdict, trial, _) = RunEpisodes(system, profile, [episode], seed: 1);
+
+        Assert.That(verdict.Validity, Is.Not.EqualTo(Validity.Invalid), verdict.Summary);
+        Assert.That(trial.SkippedChecks.Select(each => each.Waiver), Does.Contain(Waivers.CommandBlocked.Id));
+    }
+
+    [Test]
     public void Half_delivered_traffic_does_not_overtake_earlier_bytes_of_its_connection()
     {
         const string walk = "walk/three: read leader +0, requests leader +0, writes third +0, half-delivered third +3";

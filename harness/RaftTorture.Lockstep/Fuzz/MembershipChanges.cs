@@ -338,6 +338,9 @@ internal sealed class MembershipChanges(Conductor c)
         MemberListCheck.Compare(c, [.. ActiveNodes.Where(each => each.IsPresent && !each.IsLeaving)]);
         if (replacement.Stage == Stage.Removing)
         {
+            // A voter that the cluster has dropped may have missed this removal. With the wiped node it would be a majority without data.
+            if (Array.Find(c.All, each => each.MayBeDropped && !list.Has(each.Name)) is { } dropped)
+                throw GiveUp(Waivers.CommandBlocked, "a membership change", $"the cluster removed {dropped} while it was unreachable");
             c.Processes.Wipe(node);
             replacement.Enter(Stage.Empty);
             Requests.AwaitAnswers(replacement);
