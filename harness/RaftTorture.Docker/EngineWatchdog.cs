@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using RaftTorture.Running;
 
 namespace RaftTorture.Docker;
 
@@ -48,7 +49,7 @@ internal sealed class EngineWatchdog(Uri endpoint, TimeSpan timeout)
     {
         // The wait is counted in ticks, to exclude any time for which the harness itself was suspended.
         for (var tick = 0; tick < TicksPerTimeout && !request.IsCompleted; tick++)
-            await request.WaitAsync(timeout / TicksPerTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await request.EndsWithinAsync(timeout / TicksPerTimeout);
         if (!request.IsCompleted)
             await _lost.CancelAsync();
     }

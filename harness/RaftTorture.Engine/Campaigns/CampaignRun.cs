@@ -118,7 +118,7 @@ public sealed class CampaignRun(
         {
             using var end = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
             var playing = TryPlayAsync(runner, each, end.Token);
-            while (!playing.IsCompleted && !await playing.EndsWithinAsync(PollInterval))
+            while (!await playing.EndsWithinAsync(PollInterval))
             {
                 if (schedule.MustEnd(each))
                     await end.CancelAsync();

@@ -8,6 +8,7 @@ using RaftTorture.Linux.Memory;
 using RaftTorture.Linux.Namespaces;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Linux.Programs;
+using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Lockstep;
 using RaftTorture.Scenarios.Faults;
@@ -161,7 +162,7 @@ internal sealed class NetnsWorld : IWorld
             foreach (var process in _processes.Where(process => process.IsAlive))
                 Signal.Kill.SendTo(process.Pid);
             // A process that waits for a frozen disk exits only after the thaw, which follows below.
-            await ((Task)AllEndedAsync()).WaitAsync(ExitTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await AllEndedAsync().EndsWithinAsync(ExitTimeout);
             await LeaveDataAsync();
             await _kernel.DisposeAsync();
             await AllEndedAsync().WaitAsync(ExitTimeout);

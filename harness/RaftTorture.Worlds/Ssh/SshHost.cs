@@ -170,7 +170,7 @@ internal sealed class SshHost : IKernel
 
     private static async Task StopAsync(Process ssh, TimeSpan timeout)
     {
-        await ssh.WaitForExitAsync().WaitAsync(timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ssh.WaitForExitAsync().EndsWithinAsync(timeout);
         ssh.Kill();
     }
 
