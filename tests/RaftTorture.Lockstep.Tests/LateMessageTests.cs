@@ -100,4 +100,16 @@ internal sealed class LateMessageTests
 
         Assert.That(leader.TickedNs, Is.EqualTo(beforeNs));
     }
+
+    [Test]
+    public async Task An_election_with_keepalives_ends_if_the_candidate_is_isolated_and_its_clock_stands_still()
+    {
+        var c = RunEpisodes(MemorySystem.WithKeepalives, "catch-up/behind").Trial.Conductor;
+        var followers = c.Others(c.Stabilize());
+        followers[0].IsIsolated = true;
+
+        var isElected = await Task.Run(() => c.TryElect(followers[0], [followers[1]])).WaitAsync(Hang.Limit);
+
+        Assert.That((c.Profile.NeedsKeepalives, isElected), Is.EqualTo((true, false)));
+    }
 }
