@@ -72,6 +72,23 @@ internal sealed class CorrectDesignTests
     }
 
     [Test]
+    public void A_removed_node_that_deposes_each_leader_is_not_awaited([Values(6, 9, 20)] int seed)
+    {
+        var cluster = new MemoryCluster(Operated with { RemovesAfterMs = 1000 }, nodes: 3, (ulong)seed);
+        var c = new Conductor(cluster, new Plan { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"] }, Operated.Measure());
+        Calibration.AwaitAllMembers(c);
+        var leader = c.Stabilize();
+        var (follower, removed) = (c.Others(leader)[0], c.Others(leader)[1]);
+        c.Profiler.EndCalibration();
+        c.Elapse([leader, follower], elections: 10);
+        c.Network.Lose([leader], [removed]);
+
+        c.Stabilize();
+
+        Assert.That(removed.Membership, Is.EqualTo(Membership.Removed));
+    }
+
+    [Test]
     public void No_node_counts_as_removed_if_the_member_list_never_contained_all_nodes()
     {
         var system = Operated with { ListsOnlyPeers = true };

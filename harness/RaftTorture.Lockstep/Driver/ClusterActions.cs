@@ -44,13 +44,17 @@ internal static class ClusterActions
     {
         c.Awaited = "the cluster to accept requests";
         var deadline = new Deadline(c);
-        while (true)
+        for (var wasDeposed = false; ; wasDeposed = true)
         {
             var write = new ProbeWrite(c, deadline);
             while (!write.IsOkAt(c.All))
                 deadline.Tick(c.All, () => Straggler() ?? $"no write succeeded{ErrorOf(write.LastFailed)}{Leaderless()}");
             if (!c.Abilities.ReportsLeader)
                 c.AssumeLeader(FindLeader(c, write.Node));
+
+            // Only a leader tells who was removed. A removed node may depose each leader while it is awaited (thesis, section 4.2.3).
+            if (wasDeposed)
+                Voters.Refresh(c);
             for (var tick = 0; tick < c.Profile.Ticks(2 * LongestTimeout) && (tick == 0 || !HaveCaughtUp()); tick++)
             {
                 // Followers may apply their entries late, so waiting for them under a leader is no stall.
