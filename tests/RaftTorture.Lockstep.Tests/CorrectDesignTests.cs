@@ -71,6 +71,18 @@ internal sealed class CorrectDesignTests
         Assert.That(c.TryCommit(leader, [followers[0]]).IsOk, Is.True);
     }
 
+    [TestCase(3, null)]
+    [TestCase(null, "minority-commit")]
+    public void A_leader_may_become_the_only_voter_after_a_removal_only_if_the_system_picks_its_voters(int? voters, string? symptom)
+    {
+        var system = Operated with { KeepsOneVoterBelowThree = true, Voters = voters };
+
+        var (verdict, _, story) = EpisodeTableTests.RunEpisodes(system, "walk/three: remove third +40, writes leader +9", Operated);
+
+        var found = verdict.Validity == Validity.Valid ? null : Symptoms.Find(verdict)?.Id ?? verdict.Summary;
+        Assert.That(found, Is.EqualTo(symptom), string.Join('\n', [.. story, verdict.Summary]));
+    }
+
     [Test]
     public void A_removed_node_that_deposes_each_leader_is_not_awaited([Values(6, 9, 20)] int seed)
     {

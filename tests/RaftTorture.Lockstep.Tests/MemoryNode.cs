@@ -600,6 +600,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             Poll(due.Command);
         if (IsUp && Leads && (system.DemotesAfterMs ?? system.RemovesAfterMs) is { } silenceMs)
             ManageMembers(silenceMs);
+        if (IsUp && Leads && system.KeepsOneVoterBelowThree)
+            AdjustRoles();
         if (IsUp && Leads && Name == system.Witness && _asked.Count == 0)
             Ask(new Request(Name, new(Commands.Transfer,
                 $"{members.Where(peer => peer != id).ElementAt((int)_requests % 2)}", Value.Absent)));
@@ -671,6 +673,14 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             Change(system.DemotesAfterMs is null ? new MembershipChange.Remove(voter) : new MembershipChange.Demote(voter));
         else if (silent is [] && peers.Find(peer => !peer.IsVoter && NowMs - _contacts[peer.Id].SinceMs > 5000) is { } learner)
             Change(new MembershipChange.Promote(learner.Id));
+    }
+
+    private void AdjustRoles()
+    {
+        var peers = Replica.Configuration.Members.Where(member => member.Id != id).ToList();
+        var isSmall = peers.Count < 2;
+        if (peers.Find(peer => peer.IsVoter == isSmall) is { } wrong)
+            Change(isSmall ? new MembershipChange.Demote(wrong.Id) : new MembershipChange.Promote(wrong.Id));
     }
 
     private void Change(MembershipChange change) => Handle(new Batch([], [new ClientRequest.ChangeMembers(++_requests, change)]));

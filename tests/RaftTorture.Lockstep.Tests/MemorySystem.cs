@@ -262,6 +262,9 @@ internal sealed record MemorySystem(string Name)
 
     public bool BlocksInWrites { get; init; }
 
+    /// <summary>Below three members, a leader demotes all other voters. With three it promotes them again.</summary>
+    public bool KeepsOneVoterBelowThree { get; init; }
+
     /// <summary>A removal that would leave fewer voters than this is refused.</summary>
     public int MinVoters { get; init; } = 1;
 

@@ -38,7 +38,7 @@ internal static class Waivers
         {
             IsPermanent = true,
         }),
-        QuorumShrank = Add(new("quorum-shrank", QuorumCheck.Definition, "the system may have removed unreachable voters by itself")),
+        QuorumShrank = Add(new("quorum-shrank", QuorumCheck.Definition, "the system may have demoted or removed voters by itself")),
 
         AppliedMayFall = Add(new("applied-may-fall", AppliedIndexCheck.Definition,
             "it counts uncommitted entries, or 'rising-applied' is off")

@@ -82,11 +82,18 @@ internal sealed class Member(string name, Action<Member> askRole)
     /// <summary>Whether a peer could not hear it for half an election timeout, since it was last seen as an up-to-date voter.</summary>
     public bool WasUnreachable { get; set; }
 
+    /// <summary>
+    /// Whether a system that picks its own voters has had too few members, since this node was last seen as an up-to-date voter. Below
+    /// three members, go-dqlite demotes all but the leader.
+    /// </summary>
+    public bool WasInSmallCluster { get; set; }
+
     /// <summary>The <see cref="Commands"/> for this node whose outcome is unknown. They may take effect at any time.</summary>
     public HashSet<string> UnansweredCommands { get; } = [];
 
     /// <summary>Whether a correct system may demote or remove the node without a current request from the operator.</summary>
-    public bool MayBeDropped => BeganAsVoter && !IsBeingReplaced && (WasUnreachable || UnansweredCommands.Contains(Commands.Remove));
+    public bool MayBeDropped =>
+        BeganAsVoter && !IsBeingReplaced && (WasUnreachable || WasInSmallCluster || UnansweredCommands.Contains(Commands.Remove));
 
     /// <summary>
     /// The node's membership at the last <see cref="Voters.Refresh"/>. It is a voter unless it <see cref="MayBeDropped"/>.

@@ -75,7 +75,7 @@ internal static class Voters
     /// <summary>Marks a node as reachable, so that dropping it counts as a bug until it becomes unreachable again.</summary>
     public static void MarkReachable(Conductor c, Member node)
     {
-        (node.WasUnreachable, node.Membership) = (false, Membership.Voter);
+        (node.WasUnreachable, node.WasInSmallCluster, node.Membership) = (false, false, Membership.Voter);
         foreach (var peer in c.All)
             peer.RegainContact(node.Name);
     }

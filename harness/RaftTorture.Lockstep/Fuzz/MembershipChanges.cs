@@ -78,6 +78,8 @@ internal sealed class MembershipChanges(Conductor c)
         }
 
         (node.IsLeaving, node.IsBeingReplaced, node.WasReplaced) = (true, true, true);
+        foreach (var other in c.Others(node))
+            other.WasInSmallCluster |= c.Abilities.Voters >= c.All.Length;
         c.Cluster.AllowCleanExit(node.Name);
         _all.RemoveAll(each => each.Node == node);
         _all.Add(new Replacement(node));
