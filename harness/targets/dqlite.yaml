@@ -7,7 +7,8 @@ start: in-order
 directory: "{data}"
 ports: {client: 8001, peer: 9001}
 # The HTTP API opens only once there is a leader. The database port opens as soon as the node is up.
-ready: {port: peer}
+# A node whose first request for a vote is refused gets one from the leader, which looks every 30 s.
+ready: {port: peer, within: 45}
 # dqlite's default. Any further nodes are standbys.
 voters: 3
 

@@ -98,6 +98,32 @@ public sealed class TargetCommandTests
     }
 
     [FullTier]
+    [TestCase(2, true)]
+    [TestCase(3, false)]
+    public async Task A_cluster_has_started_only_when_its_leader_lists_as_many_voters_as_the_target_file_says(int voters, bool starts)
+    {
+        Need.Program("python3");
+        File.WriteAllText(Path.Combine(_folder.FullName, "store.py"), StoreInOneFile.Replace("\"2\", \"3\"", "\"3\""));
+        var file = Path.Combine(_folder.FullName, "store.yaml");
+        File.WriteAllText(file, $$"""
+            command: [python3, "{here}/store.py", "{shared}", "{id}", "{ip}"]
+            client: [python3, "{here}/store.py", "{shared}", "{id}"]
+            ports: {client: 18731}
+            ready: {port: client, within: 5}
+            cas: {keys: none}
+            leader: client
+            voters: {{voters}}
+            """);
+
+        var answer = await Invocation.OfAsync(
+            "run", "--system", file, "--world", "local", "--node-count", "3", "--nemesis", "none", "--workload", "reads",
+            "--time-limit", "1", "--store", _folder.FullName);
+
+        Assert.That(answer.ExitCode == 0, Is.EqualTo(starts), answer.Output + answer.Error);
+        Assert.That(answer.Error.Contains("listed 3 voters", StringComparison.Ordinal), Is.Not.EqualTo(starts), answer.Error);
+    }
+
+    [FullTier]
     [TestCase("{member.id}", true)]
     [TestCase("{member.number}", false)]
     public async Task Target_check_can_remove_and_add_a_node_through_a_client_program_only_with_a_new_member_id(string id, bool isRight)
