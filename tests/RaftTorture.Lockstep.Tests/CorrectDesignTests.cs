@@ -84,6 +84,10 @@ internal sealed class CorrectDesignTests
     }
 
     [Test]
+    public void A_node_of_a_cluster_with_too_few_members_may_be_demoted_although_no_first_member_list_was_seen() =>
+        Assert.That(new Member("n1", _ => { }) { WasInSmallCluster = true, BeganAsVoter = false }.MayBeDropped, Is.True);
+
+    [Test]
     public void A_removed_node_that_deposes_each_leader_is_not_awaited([Values(6, 9, 20)] int seed)
     {
         var cluster = new MemoryCluster(Operated with { RemovesAfterMs = 1000 }, nodes: 3, (ulong)seed);

@@ -92,8 +92,9 @@ internal sealed class Member(string name, Action<Member> askRole)
     public HashSet<string> UnansweredCommands { get; } = [];
 
     /// <summary>Whether a correct system may demote or remove the node without a current request from the operator.</summary>
-    public bool MayBeDropped =>
-        BeganAsVoter && !IsBeingReplaced && (WasUnreachable || WasInSmallCluster || UnansweredCommands.Contains(Commands.Remove));
+    public bool MayBeDropped => !IsBeingReplaced && (WasInSmallCluster || IsVoterInDoubt);
+
+    private bool IsVoterInDoubt => BeganAsVoter && (WasUnreachable || UnansweredCommands.Contains(Commands.Remove));
 
     /// <summary>
     /// The node's membership at the last <see cref="Voters.Refresh"/>. It is a voter unless it <see cref="MayBeDropped"/>.
