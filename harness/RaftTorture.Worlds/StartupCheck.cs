@@ -85,20 +85,20 @@ internal sealed class StartupCheck(ISystem system, IReadOnlyList<WorldNode> node
 
     /// <summary>
     /// Waits until a system that picks its own voters has promoted them all. A fault before that could leave no majority, and the outage
-    /// would be blamed on the system. A leader that lists no members is trusted.
+    /// would be blamed on the system. Without a status that lists members, it does not wait.
     /// </summary>
     public async Task AwaitVotersAsync(CancellationToken cancellationToken)
     {
-        if (!system.TellsStatus || system.Voters is not { } voters || voters > nodes.Count)
+        if (system is not IOperatedSystem || system.Voters is not { } voters || voters > nodes.Count)
             return;
         if (!await Waits.UntilAsync(HasAllAsync, timeout, RetryInterval, cancellationToken))
         {
-            throw new ClusterException($"no leader listed {voters} voters within {timeout.TotalSeconds} s: correct 'voters', "
+            throw new ClusterException($"the leader has not listed {voters} voters within {timeout.TotalSeconds} s: correct 'voters', "
                 + "or allow more time with 'ready: {within: SECONDS}'");
         }
 
-        async Task<bool> HasAllAsync() => (await ClusterStatus.TakeAsync(nodes, cancellationToken)).Leader is { } leader
-            && (!ClusterStatus.ListsMembers(leader) || leader.Voters.Count >= voters);
+        async Task<bool> HasAllAsync() => (await ClusterStatus.TakeAsync(nodes, cancellationToken)).Leader is not { } leader
+            || !ClusterStatus.ListsMembers(leader) || leader.Voters.Count >= voters;
     }
 
     /// <summary>
