@@ -54,7 +54,7 @@ public sealed class InterpreterTests
     public async Task A_process_has_at_most_one_open_operation_and_events_are_ordered()
     {
         var cluster = new MemoryCluster { Before = async (_, _, _) => await Task.Yield() };
-        var load = RegisterWorkload.Create(Plan, new TestData.ReadableTestData(1)).Load;
+        var load = RegisterWorkload.Create(Plan, new TestData.ReadableTestData(1), Functions.All).Load;
         var history = await PlayAsync(cluster, new Limit<Operation>(3000, load));
 
         Assert.That(history.Select(e => e.Index), Is.EqualTo(Enumerable.Range(0, 6000)));

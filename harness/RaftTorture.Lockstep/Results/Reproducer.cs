@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Serialization;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Plans;
 
@@ -116,7 +115,9 @@ public sealed record Reproducer(string Id, long Seed)
 
     /// <summary>How many replays must pass on one build. One simulated run is enough, because the simulator is deterministic.</summary>
     [JsonIgnore]
-    public int PassesToClear => World == "sim" ? 1 : FailureRate.PassesToClear(Method == Lockstep.Method.Check ? new(3, 3) : Rate);
+    public int PassesToClear => World == "sim"
+        ? 1
+        : FailureRate.PassesToClear(Method == Lockstep.Method.Check ? new(3, 3) : Rate);
 
     internal Rule? Rule => Lockstep.Rule.Find(RuleName);
 
@@ -140,10 +141,6 @@ public sealed record Reproducer(string Id, long Seed)
 /// <summary>How many runs of a test have failed, out of how many.</summary>
 public sealed record FailureRate(int Failed, int Runs)
 {
-    /// <summary>Counts the invalid runs among those that are valid or invalid.</summary>
-    public static FailureRate Of(IEnumerable<Validity?> runs) =>
-        new(runs.Count(run => run == Validity.Invalid), runs.Count(run => run is Validity.Invalid or Validity.Valid));
-
     /// <summary>
     /// Returns how many replays must pass to confirm a fix. A bug that is still there passes them all with a probability below 5%.
     /// </summary>

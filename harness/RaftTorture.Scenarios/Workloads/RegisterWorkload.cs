@@ -14,8 +14,6 @@ public static class RegisterWorkload
 {
     public const string Name = PlanDefaults.Register;
 
-    public static Workload Create(Plan plan, ITestData data) => Create(plan, data, Functions.All);
-
     /// <param name="operations">The operations that the system supports. Without cas, registers are only read and written.</param>
     public static Workload Create(Plan plan, ITestData data, ImmutableArray<string> operations) =>
         new(Name, KeyedLoad.Over(plan, data, (key, random) => OnKey(key, data, random, operations.Contains(Functions.Cas))), new LinearizabilityChecker())

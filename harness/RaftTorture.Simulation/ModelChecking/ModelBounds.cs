@@ -21,9 +21,6 @@ public sealed record ModelBounds
     /// <summary>Leaders get new commands only while their log is shorter than this.</summary>
     public int Entries { get; init; } = 1;
 
-    /// <summary>The maximum number of entries in an AppendEntries request.</summary>
-    public int EntriesPerAppend { get; init; } = 1;
-
     /// <summary>The maximum number of messages that are delayed at the same time. They may arrive late, out of order, or twice.</summary>
     public int LateMessages { get; init; }
 
@@ -48,12 +45,12 @@ public sealed record ModelBounds
         HeartbeatMs = NodeBody.HeartbeatMs,
         ElectionTimeoutMinMs = NodeBody.ElectionTimeoutMs,
         ElectionTimeoutMaxMs = NodeBody.ElectionTimeoutMs + 1,
-        MaxEntriesPerAppend = EntriesPerAppend,
+        MaxEntriesPerAppend = 1,
         SnapshotThreshold = 0,
     };
 
     public override string ToString() =>
-        $"{Name}: {Nodes} nodes, {Terms} terms, logs of {Entries} entries, {EntriesPerAppend} per append, "
+        $"{Name}: {Nodes} nodes, {Terms} terms, logs of {Entries} entries, 1 per append, "
         + $"{LateMessages} late messages, {Reads} reads"
         + (MembersLeave ? ", with removals" : "");
 }

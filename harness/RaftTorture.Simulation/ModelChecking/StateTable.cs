@@ -76,8 +76,6 @@ internal sealed class InternTable<T>(Func<T, string> nameOf)
     private readonly Dictionary<string, int> _numbers = new(StringComparer.Ordinal);
     private readonly List<T> _things = [];
 
-    public int Count => _things.Count;
-
     public T this[int number] => _things[number];
 
     /// <summary>The number of the first item that was equal.</summary>

@@ -21,10 +21,6 @@ internal sealed class FileTree
         public Stream Open() => Source is null ? new MemoryStream(Encoding.UTF8.GetBytes(Text)) : File.OpenRead(Source);
     }
 
-    public int Count => _leaves.Count;
-
-    public bool Holds(string place) => _leaves.ContainsKey(Relative(place));
-
     public void AddFile(string place, string source) => _leaves[Relative(place)] = new(TarEntryType.RegularFile, Source: source);
 
     /// <summary>Adds all files below a directory.</summary>

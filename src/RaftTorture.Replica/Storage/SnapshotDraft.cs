@@ -24,9 +24,6 @@ public sealed class SnapshotDraft
         _file.Append(header);
     }
 
-    /// <summary>Bytes written so far.</summary>
-    public long LengthBytes => _file.LengthBytes;
-
     /// <summary>Writes the next block of the state. An empty block is ignored.</summary>
     /// <exception cref="InvalidOperationException">The snapshot was completed, or another one was started.</exception>
     public void Add(ReadOnlySpan<byte> block)

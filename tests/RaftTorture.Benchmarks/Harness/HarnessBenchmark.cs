@@ -24,7 +24,7 @@ internal static class HarnessBenchmark
     public static async Task<HarnessResult> RunAsync(long seed)
     {
         var plan = new Plan { Seed = seed, Concurrency = 50, RateHz = 10_000_000, KeyCount = 20 };
-        var workload = RegisterWorkload.Create(plan, new ReadableTestData(seed));
+        var workload = RegisterWorkload.Create(plan, new ReadableTestData(seed), Functions.All);
         var load = new Limit<Operation>(OperationCount, new Stagger<Operation>((long)(1e9 / plan.RateHz), new SeededRandom(seed), workload.Load));
         var directory = Directory.CreateTempSubdirectory("raft-torture-benchmark-");
         try

@@ -1,3 +1,4 @@
+using System.Formats.Tar;
 using RaftTorture.Docker.Images;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Systems.Reference;
@@ -9,39 +10,36 @@ namespace RaftTorture.Docker.Tests.Images;
 public sealed class ApplicationTests
 {
     [Test]
-    public void Only_the_assembly_of_a_node_and_its_dependencies_are_copied_from_its_directory()
+    public async Task Only_the_assembly_of_a_node_and_its_dependencies_are_copied_from_its_directory()
     {
         var node = Application.At(NodeBinary.Locate());
-        var tree = new FileTree();
-        node.AddTo(tree, "/app");
+
+        var files = await FilesCopiedFrom(node);
+
         Assert.That(node.CommandIn("/app"), Is.EqualTo(new[] { "dotnet", "/app/RaftTorture.Node.dll" }));
-        foreach (var file in new[] { "RaftTorture.Node.dll", "RaftTorture.Raft.dll", "RaftTorture.Node.runtimeconfig.json", "RaftTorture.Node.deps.json" })
-            Assert.That(tree.Holds($"/app/{file}"), Is.True, file);
-        Assert.That(tree.Holds("/app/nunit.framework.dll"), Is.False);
+        Assert.That(files, Is.SupersetOf(new[] { "app/RaftTorture.Node.dll", "app/RaftTorture.Raft.dll" }));
+        Assert.That(files, Is.SupersetOf(new[] { "app/RaftTorture.Node.runtimeconfig.json", "app/RaftTorture.Node.deps.json" }));
+        Assert.That(files, Does.Not.Contain("app/nunit.framework.dll"));
     }
 
     [Test]
-    public void A_program_that_is_not_an_assembly_is_copied_with_its_whole_directory()
+    public async Task A_program_that_is_not_an_assembly_is_copied_with_its_whole_directory()
     {
         using var directory = new TemporaryDirectory();
         File.WriteAllText(Path.Combine(directory.Path, "etcd"), "");
         File.WriteAllText(Path.Combine(directory.Path, "etcd.conf"), "");
         var program = Application.At(Path.Combine(directory.Path, "etcd"));
-        var tree = new FileTree();
-        program.AddTo(tree, "/app");
         Assert.That(program.CommandIn("/app"), Is.EqualTo(new[] { "/app/etcd" }));
-        Assert.That(tree.Holds("/app/etcd.conf"), Is.True);
+        Assert.That(await FilesCopiedFrom(program), Does.Contain("app/etcd.conf"));
     }
 
     [Test]
-    public void A_self_contained_program_starts_by_its_executable_and_brings_its_runtime()
+    public async Task A_self_contained_program_starts_by_its_executable_and_brings_its_runtime()
     {
         using var directory = new TemporaryDirectory();
         var program = SelfContained(directory.Path, "linux-x64").For("linux-x64", archive: null);
-        var tree = new FileTree();
-        program.AddTo(tree, "/app");
         Assert.That(program.CommandIn("/app"), Is.EqualTo(new[] { "/app/node" }));
-        Assert.That(tree.Holds("/app/node") && tree.Holds("/app/libcoreclr.so"));
+        Assert.That(await FilesCopiedFrom(program), Is.SupersetOf(new[] { "app/node", "app/libcoreclr.so" }));
     }
 
     [Test]
@@ -81,16 +79,26 @@ public sealed class ApplicationTests
 
     /// <remarks>Otherwise each build of the tests would produce a new image.</remarks>
     [Test]
-    public void The_agent_of_the_test_package_is_copied_without_the_files_of_the_tests()
+    public async Task The_agent_of_the_test_package_is_copied_without_the_files_of_the_tests()
     {
         using var directory = new TemporaryDirectory();
-        foreach (var file in (string[])[Application.OfTests, "MyRaft.Tests.dll"])
-            File.WriteAllText(Path.Combine(directory.Path, file), "");
+        foreach (var file in Directory.GetFiles(AppContext.BaseDirectory, "*.dll").Append(Application.OfTests))
+            File.WriteAllText(Path.Combine(directory.Path, Path.GetFileName(file)), "");
+
+        var files = await FilesCopiedFrom(Application.At(Path.Combine(directory.Path, Application.OfTests)));
+
+        Assert.That(files, Is.SupersetOf(new[] { $"app/{Application.OfTests}", "app/RaftTorture.Testing.runtimeconfig.json" }));
+        Assert.That(files, Has.Count.EqualTo(6));
+    }
+
+    private static async Task<List<string>> FilesCopiedFrom(Application application)
+    {
         var tree = new FileTree();
-
-        Application.At(Path.Combine(directory.Path, Application.OfTests)).AddTo(tree, "agent");
-
-        Assert.That((tree.Holds($"agent/{Application.OfTests}"), tree.Holds("agent/RaftTorture.Testing.runtimeconfig.json"), tree.Count),
-            Is.EqualTo((true, true, 6)));
+        application.AddTo(tree, "/app");
+        await using var reader = new TarReader(await tree.PackAsync(CancellationToken.None));
+        var files = new List<string>();
+        while (await reader.GetNextEntryAsync() is { } entry)
+            files.Add(entry.Name);
+        return files;
     }
 }

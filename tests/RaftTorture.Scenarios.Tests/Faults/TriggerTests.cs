@@ -14,19 +14,27 @@ public sealed class TriggerTests
 
     private static readonly Plan Plan = new() { Seed = 1, Nemesis = [], NemesisIntervalSeconds = 1, TimeLimitSeconds = 60 };
 
-    [TestCase("kill primary when leader-elected", "kill", "primary", "leader-elected", 0)]
-    [TestCase("partition when follower-behind 500", "partition", null, "follower-behind 500", 0)]
-    [TestCase("kill primary when message InstallSnapshot 3 after 20ms", "kill", "primary", "message InstallSnapshot 3", 20)]
-    [TestCase("partition one when snapshot-sent", "partition", "one", "snapshot-sent", 0)]
-    [TestCase("  power all   when write-in-flight after 1ms", "power", "all", "write-in-flight", 1)]
-    [TestCase("kill when log-matches stopped after flush", "kill", null, "log-matches stopped after flush", 0)]
-    [TestCase("pause that-node when log-matches before term \\d+ after 5ms", "pause", "that-node", "log-matches before term \\d+", 5)]
+    private static readonly TestCaseData[] ParsedTriggers =
+    [
+        new("kill primary when leader-elected", "kill", "primary", new Condition.LeaderElected(), 0),
+        new("partition when follower-behind 500", "partition", null, new Condition.FollowerBehind(500), 0),
+        new("kill primary when message InstallSnapshot 3 after 20ms",
+            "kill", "primary", new Condition.MessagePassed("InstallSnapshot", 3), 20),
+        new("partition one when snapshot-sent", "partition", "one", new Condition.SnapshotSent(), 0),
+        new("  power all   when write-in-flight after 1ms", "power", "all", new Condition.WriteInFlight(), 1),
+        new("kill when log-matches stopped after flush", "kill", null, new Condition.LogMatches("stopped after flush"), 0),
+        new(@"pause that-node when log-matches before term \d+ after 5ms",
+            "pause", "that-node", new Condition.LogMatches(@"before term \d+"), 5),
+    ];
+
+    [TestCaseSource(nameof(ParsedTriggers))]
     public void A_trigger_is_parsed_into_family_target_condition_and_delay(
-        string text, string family, string? target, string condition, int afterMs)
+        string text, string family, string? target, Condition condition, int afterMs)
     {
         var trigger = TriggerText.Parse(text);
 
-        Assert.That((trigger.Family.Name, trigger.Target, trigger.Condition.Text, trigger.AfterMs), Is.EqualTo((family, target, condition, afterMs)));
+        Assert.That((trigger.Family.Name, trigger.Target), Is.EqualTo((family, target)));
+        Assert.That((trigger.Condition, trigger.AfterMs), Is.EqualTo((condition, afterMs)));
     }
 
     [TestCase("kill primary", "is not of the form FAMILY [TARGET] when CONDITION [after Nms]: write, for example, kill primary when leader-elected")]
@@ -90,7 +98,8 @@ public sealed class TriggerTests
     [Test]
     public void An_observation_that_went_stale_while_the_nemesis_was_busy_is_dropped()
     {
-        var trigger = new TriggeredFaults(TriggerText.Parse("kill one when leader-elected"), NodeFaults.Kill(["one"]), Plan, new SeededRandom(1));
+        var trigger = new TriggeredFaults(
+            TriggerText.Parse("kill one when leader-elected"), NodeFaults.Kill(["one"]), Plan, new SeededRandom(1));
         var armed = ((Step<Fault>.Pending)trigger.Next(At(0))).Then;
 
         Assert.That(armed.Next(At(3900 * Ms)), Is.InstanceOf<Step<Fault>.Emit>());

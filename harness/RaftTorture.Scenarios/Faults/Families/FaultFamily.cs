@@ -28,24 +28,20 @@ public sealed record FaultFamily(string Name, FaultKind Kind, ImmutableArray<str
 /// <param name="What">The name of one choice, in the singular.</param>
 /// <param name="Asked">The choices that a plan names; empty for all.</param>
 /// <param name="In">The choices that exist in a world.</param>
-public sealed record FaultFilter(string What, string Family, Func<Plan, ImmutableArray<string>> Asked, Func<string, ImmutableArray<string>> In)
+internal sealed record FaultFilter(string What, Func<Plan, ImmutableArray<string>> Asked, Func<string, ImmutableArray<string>> In)
 {
-    public static readonly FaultFilter PacketBehaviors = new(
-        "packet behavior",
-        "packet",
-        plan => plan.PacketBehaviors,
-        Faults.PacketFaultGenerator.BehaviorsIn);
+    public static readonly FaultFilter PacketBehaviors =
+        new("packet behavior", plan => plan.PacketBehaviors, PacketFaultGenerator.BehaviorsIn);
 
-    public static readonly FaultFilter ClockFaults = new("clock fault", "clock", plan => plan.ClockFaults, _ => Faults.ClockFaultGenerator.Ways);
+    public static readonly FaultFilter ClockFaults = new("clock fault", plan => plan.ClockFaults, _ => ClockFaultGenerator.Ways);
 
-    public static readonly FaultFilter PowerTails = new("power tail", "power", plan => plan.PowerTails, _ => NodeFaults.PowerTails);
+    public static readonly FaultFilter PowerTails = new("power tail", plan => plan.PowerTails, _ => NodeFaults.PowerTails);
 
-    public static readonly FaultFilter DiskFaults = new("disk fault", "disk", plan => plan.DiskFaults, _ => NodeFaults.DiskTroubles);
+    public static readonly FaultFilter DiskFaults = new("disk fault", plan => plan.DiskFaults, _ => NodeFaults.DiskTroubles);
 
-    public static readonly FaultFilter Corruptions = new("corruption", "corruption", plan => plan.Corruptions, _ => CorruptionFaultGenerator.Damages);
+    public static readonly FaultFilter Corruptions = new("corruption", plan => plan.Corruptions, _ => CorruptionFaultGenerator.Damages);
 
-    public static readonly FaultFilter PointEffects =
-        new("point effect", "point", plan => plan.PointEffects, PointFaultGenerator.EffectsIn);
+    public static readonly FaultFilter PointEffects = new("point effect", plan => plan.PointEffects, PointFaultGenerator.EffectsIn);
 
     public static ImmutableArray<FaultFilter> All { get; } = [PacketBehaviors, ClockFaults, PowerTails, DiskFaults, Corruptions, PointEffects];
 
@@ -58,7 +54,7 @@ public sealed record FaultFilter(string What, string Family, Func<Plan, Immutabl
 }
 
 /// <summary>Restricts a set of choices to those that a plan names.</summary>
-public static class AllowedChoices
+internal static class AllowedChoices
 {
     /// <summary>The choices that the plan names, in their original order; all choices if the plan names none.</summary>
     public static ImmutableArray<string> Of(ImmutableArray<string> asked, ImmutableArray<string> choices) =>

@@ -18,18 +18,6 @@ public closed record Condition
     public static ImmutableArray<string> Forms { get; } =
         ["leader-elected", "follower-behind ENTRIES", "snapshot-sent", "message KIND N", "write-in-flight", "log-matches REGEX"];
 
-    /// <summary>The text in a plan.</summary>
-    public string Text => this switch
-    {
-        LeaderElected => "leader-elected",
-        FollowerBehind behind => $"follower-behind {behind.Entries}",
-        SnapshotSent => "snapshot-sent",
-        MessagePassed message => $"message {message.Kind} {message.Number}",
-        WriteInFlight => "write-in-flight",
-        LogMatches log => $"log-matches {log.Pattern}",
-        AtPoint point => point.Strike.Text,
-    };
-
     /// <summary>Whether the condition depends on the status that nodes report, so that they must be polled often.</summary>
     public bool IsToldByNodes => this is LeaderElected or FollowerBehind or SnapshotSent;
 
