@@ -6,7 +6,7 @@ namespace RaftTorture.Campaigns;
 
 /// <summary>Remembers what validations have reached, so that the next one starts with the rest. It affects only the order.</summary>
 /// <remarks>Rules and situations are stored beside the <see cref="TriedFaults"/>, as in <c>rules: one-vote, majority</c>.</remarks>
-public static class TriedTests
+internal static class TriedTests
 {
     private const string RulesLabel = "rules: ", SituationsLabel = "situations: ";
 
@@ -46,7 +46,7 @@ public static class TriedTests
 /// The single faults that the validations so far have tried, in one text for each activity:
 /// <c>catch-up/behind: lost m1 m4, power-cut d2 e</c>.
 /// </summary>
-public static class TriedFaults
+internal static class TriedFaults
 {
     /// <summary>Lists the faults that a validation and those before it have tried.</summary>
     /// <returns>Null if all faults have been tried, so that the next validation starts over.</returns>

@@ -65,7 +65,7 @@ public enum ValueShape
 }
 
 /// <summary>Maps workloads to what they store.</summary>
-public static class WorkloadValueShapes
+internal static class WorkloadValueShapes
 {
     public static ValueShape Of(string workload) => workload switch
     {

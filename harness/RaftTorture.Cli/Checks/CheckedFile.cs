@@ -5,7 +5,7 @@ using RaftTorture.Checking.Histories;
 namespace RaftTorture.Cli.Checks;
 
 /// <summary>The result for one file: a verdict, or the reason why it could not be read.</summary>
-public sealed record CheckedFile(CheckTarget Target)
+internal sealed record CheckedFile(CheckTarget Target)
 {
     /// <summary>Null if there is a <see cref="Problem"/>.</summary>
     public Verdict? Verdict { get; init; }

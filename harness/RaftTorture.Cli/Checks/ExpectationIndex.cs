@@ -13,7 +13,7 @@ namespace RaftTorture.Cli.Checks;
 /// required. <c>null_read</c> is <c>absent</c> or <c>unknown</c> (or <c>wildcard</c>). <c>cas_fail</c> is <c>miss</c> or <c>never</c>
 /// (or <c>observe</c>, <c>drop</c>). Other fields are ignored, unless they look like one of these.
 /// </summary>
-public static class ExpectationIndex
+internal static class ExpectationIndex
 {
     public const string FileName = "index.json";
 

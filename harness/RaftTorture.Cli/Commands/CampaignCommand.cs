@@ -11,7 +11,7 @@ using RaftTorture.Systems;
 namespace RaftTorture.Cli.Commands;
 
 /// <summary><c>raft-torture campaign</c>: many runs within a time limit. Each bug is reported once.</summary>
-public sealed class CampaignCommand
+internal sealed class CampaignCommand
 {
     private readonly Argument<string> _plan = new("plan")
     {

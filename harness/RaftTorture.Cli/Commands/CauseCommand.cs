@@ -15,7 +15,7 @@ namespace RaftTorture.Cli.Commands;
 /// <c>raft-torture cause</c>: finds the event that made a simulated run's failure inevitable, and writes a page that replays the run from
 /// there.
 /// </summary>
-public static class CauseCommand
+internal static class CauseCommand
 {
     /// <summary>
     /// The time for shrinking. It is part of <see cref="Limit"/>, so that the command takes under 30 seconds. A run that is not fully

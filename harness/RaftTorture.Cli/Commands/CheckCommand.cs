@@ -14,7 +14,7 @@ using RaftTorture.Scenarios.Workloads;
 namespace RaftTorture.Cli.Commands;
 
 /// <summary><c>raft-torture check</c>: checks recorded runs again, and checks histories from other tools.</summary>
-public sealed class CheckCommand
+internal sealed class CheckCommand
 {
     private readonly Argument<string[]> _paths = new("files")
     {

@@ -7,7 +7,7 @@ using RaftTorture.Worlds.Ssh;
 namespace RaftTorture.Cli.Commands;
 
 /// <summary><c>raft-torture clean</c>: removes what killed runs left behind. The next run in the same world does that too.</summary>
-public static class CleanCommand
+internal static class CleanCommand
 {
     public static Command Create()
     {

@@ -4,7 +4,7 @@ using RaftTorture.Cli.Help;
 namespace RaftTorture.Cli.Commands;
 
 /// <summary><c>raft-torture completion</c>: prints a script that lets a shell complete commands and options.</summary>
-public static class CompletionCommand
+internal static class CompletionCommand
 {
     private const string Bash = """
         _raft_torture() {

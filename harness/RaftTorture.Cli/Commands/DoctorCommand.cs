@@ -6,7 +6,7 @@ using RaftTorture.Scenarios.Plans;
 namespace RaftTorture.Cli.Commands;
 
 /// <summary><c>raft-torture doctor</c>: shows which worlds and faults work on this machine, and how to get the others.</summary>
-public static class DoctorCommand
+internal static class DoctorCommand
 {
     /// <summary>Everything that <c>--require</c> names works.</summary>
     private const int Met = 0;

@@ -7,7 +7,7 @@ using RaftTorture.Simulation.ModelChecking;
 namespace RaftTorture.Cli.Commands;
 
 /// <summary><c>raft-torture explore</c>: model checking, which searches every order of events in a small cluster.</summary>
-public static class ExploreCommand
+internal static class ExploreCommand
 {
     public static Command Create()
     {

@@ -6,7 +6,7 @@ using RaftTorture.Systems.Reference;
 namespace RaftTorture.Cli.Commands;
 
 /// <summary><c>raft-torture images</c>: makes the images of the docker world in advance.</summary>
-public static class ImagesCommand
+internal static class ImagesCommand
 {
     public static Command Create()
     {

@@ -7,7 +7,7 @@ using RaftTorture.Running.Files;
 namespace RaftTorture.Cli.Commands;
 
 /// <summary><c>raft-torture list</c>: prints what is in the store.</summary>
-public static class ListCommand
+internal static class ListCommand
 {
     private const int MaxSummaryLength = 100;
 

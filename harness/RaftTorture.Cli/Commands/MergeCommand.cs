@@ -9,7 +9,7 @@ using RaftTorture.Scenarios.Plans;
 namespace RaftTorture.Cli.Commands;
 
 /// <summary><c>raft-torture merge</c>: joins the shards of a campaign.</summary>
-public static class MergeCommand
+internal static class MergeCommand
 {
     public static Command Create()
     {

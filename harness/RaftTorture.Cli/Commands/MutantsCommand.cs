@@ -8,7 +8,7 @@ using RaftTorture.Simulation.Runs;
 namespace RaftTorture.Cli.Commands;
 
 /// <summary><c>raft-torture mutants</c>: the kill matrix, which shows for each mutant whether simulated runs find it, how, and how soon.</summary>
-public static class MutantsCommand
+internal static class MutantsCommand
 {
     public static Command Create()
     {

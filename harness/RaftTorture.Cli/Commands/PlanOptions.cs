@@ -17,7 +17,7 @@ namespace RaftTorture.Cli.Commands;
 /// <summary>An option of <c>run</c> that sets one field of the plan.</summary>
 /// <param name="Heading">The heading above it in <c>--help</c>.</param>
 /// <param name="Apply">Sets the field if the option is given, and otherwise leaves the plan as it is.</param>
-public sealed record PlanOption(string Heading, Option Option, Func<ParseResult, Plan, Plan> Apply);
+internal sealed record PlanOption(string Heading, Option Option, Func<ParseResult, Plan, Plan> Apply);
 
 /// <summary>All options that set fields of a plan. Names and defaults are Jepsen's where Jepsen has the same option.</summary>
 internal static class PlanOptions

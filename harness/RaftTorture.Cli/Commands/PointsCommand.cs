@@ -10,7 +10,7 @@ using RaftTorture.Systems.Reference;
 namespace RaftTorture.Cli.Commands;
 
 /// <summary><c>raft-torture points</c>: crashes nodes at every point where they change their disk.</summary>
-public sealed class PointsCommand
+internal sealed class PointsCommand
 {
     private readonly ImmutableArray<PlanOption> _options = [.. PlanOptions.Create().Where(option => option.Heading is "Cluster" or "Clients" && option.Option.Name != "--bin")];
     private readonly Option<string> _store = CommonOptions.Store();

@@ -12,7 +12,7 @@ namespace RaftTorture.Cli.Commands;
 /// <summary>
 /// <c>raft-torture replay</c>: repeats a simulated run exactly and prints it, or writes a page that animates a recorded run.
 /// </summary>
-public static class ReplayCommand
+internal static class ReplayCommand
 {
     private const string Lessons = "secret-lives";
 

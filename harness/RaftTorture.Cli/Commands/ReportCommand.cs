@@ -9,7 +9,7 @@ using RaftTorture.Running.Files;
 namespace RaftTorture.Cli.Commands;
 
 /// <summary><c>raft-torture report</c>: writes the report of a recorded run again.</summary>
-public static class ReportCommand
+internal static class ReportCommand
 {
     public static Command Create()
     {

@@ -13,7 +13,7 @@ using Spectre.Console;
 namespace RaftTorture.Cli.Commands;
 
 /// <summary><c>raft-torture run</c>: tests a real cluster, once or several times. The exit code is the verdict.</summary>
-public static class RunCommand
+internal static class RunCommand
 {
     public static Command Create() => Create(new PlanArgumentParser());
 

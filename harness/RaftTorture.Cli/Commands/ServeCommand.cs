@@ -7,7 +7,7 @@ using RaftTorture.Scenarios.Plans;
 namespace RaftTorture.Cli.Commands;
 
 /// <summary><c>raft-torture serve</c>: shows the store in a browser.</summary>
-public static class ServeCommand
+internal static class ServeCommand
 {
     public static Command Create()
     {

@@ -16,7 +16,7 @@ using RaftTorture.Simulation.Shrinking;
 namespace RaftTorture.Cli.Commands;
 
 /// <summary><c>raft-torture shrink</c>: finds the smallest real or simulated run with the same finding, and writes its plan.</summary>
-public static class ShrinkCommand
+internal static class ShrinkCommand
 {
     public static Command Create()
     {

@@ -9,7 +9,7 @@ using RaftTorture.Simulation.Runs;
 namespace RaftTorture.Cli.Commands;
 
 /// <summary><c>raft-torture sim</c>: simulates clusters in virtual time, each on one thread.</summary>
-public static class SimCommand
+internal static class SimCommand
 {
     public static Command Create()
     {
@@ -44,7 +44,8 @@ public static class SimCommand
         });
         command.SetAction(parsed =>
         {
-            var (first, runs, broken) = (parsed.GetValue(seed), parsed.GetValue(count), MutantCatalog.Find(parsed.GetValue(mutant)));
+            var (first, runs) = (parsed.GetValue(seed), parsed.GetValue(count));
+            var broken = MutantCatalog.Find(parsed.GetValue(mutant));
             var (output, error) = (parsed.Output, parsed.Error);
             var (hooks, tally) = (MutantCatalog.HooksOf(broken), parsed.GetValue(coverage) ? new CoverageTally() : null);
             var exitCode = runs == 1 && !parsed.GetValue(points) && !parsed.GetValue(exploresNew)

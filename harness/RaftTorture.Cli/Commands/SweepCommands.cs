@@ -11,7 +11,7 @@ namespace RaftTorture.Cli.Commands;
 /// <summary>
 /// <c>raft-torture rules</c> and <c>fuzz</c>, the two commands that test in lockstep. <c>run --world lockstep</c> is an alias for both.
 /// </summary>
-public static class SweepCommands
+internal static class SweepCommands
 {
     public static Command CreateRules()
     {

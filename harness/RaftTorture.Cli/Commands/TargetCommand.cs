@@ -16,7 +16,7 @@ using RaftTorture.Systems;
 namespace RaftTorture.Cli.Commands;
 
 /// <summary><c>raft-torture target</c>: writes a file that describes a system, and tests such a file.</summary>
-public static class TargetCommand
+internal static class TargetCommand
 {
     public static Command Create() =>
         new DocumentedCommand("target",

@@ -9,7 +9,7 @@ using RaftTorture.Simulation.Traces;
 namespace RaftTorture.Cli.Commands;
 
 /// <summary><c>raft-torture trace check</c>: tests the traces of a cluster's nodes against Raft's guarantees.</summary>
-public static class TraceCommand
+internal static class TraceCommand
 {
     public static Command Create()
     {

@@ -8,7 +8,7 @@ using Spectre.Console;
 namespace RaftTorture.Cli.Doctor;
 
 /// <summary>Prints a table of faults and worlds, and below it how to install what is missing.</summary>
-public static class DoctorTable
+internal static class DoctorTable
 {
     private const string WithoutFaults = "without faults";
 

@@ -22,7 +22,7 @@ using RaftTorture.Worlds.Ssh;
 namespace RaftTorture.Cli.Doctor;
 
 /// <summary>Finds out what works on this machine by trying it, and undoes it afterwards.</summary>
-public static class WorldChecks
+internal static class WorldChecks
 {
     /// <summary>All worlds of this machine, in the order of <c>--help</c>.</summary>
     public static async Task<ImmutableArray<WorldHealth>> RunAsync(CancellationToken cancellation)

@@ -17,7 +17,7 @@ public sealed record WorldHealth(string World, Ability Itself, ImmutableSortedDi
 }
 
 /// <summary>A world, or a fault family in a world, that <c>doctor --require</c> names.</summary>
-public sealed record RequiredWorld(string World, FaultKind? Kind)
+internal sealed record RequiredWorld(string World, FaultKind? Kind)
 {
     /// <param name="text">Separated by commas: <c>docker</c>, or <c>netns/clock</c>.</param>
     /// <exception cref="PlanException">There is no such world or fault family.</exception>

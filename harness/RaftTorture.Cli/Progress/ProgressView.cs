@@ -7,7 +7,7 @@ using Spectre.Console;
 namespace RaftTorture.Cli.Progress;
 
 /// <summary>Shows the progress of a run.</summary>
-public static class ProgressView
+internal static class ProgressView
 {
     private static readonly Style Dim = new(decoration: Decoration.Dim);
 

@@ -19,7 +19,7 @@ namespace RaftTorture.Cli.Serving;
 /// Systems under test wrote parts of the store. So the server's own pages run no scripts, and files are shown in a sandbox, in which a script can reach
 /// neither other files nor the network.
 /// </remarks>
-public sealed class StoreServer : IAsyncDisposable
+internal sealed class StoreServer : IAsyncDisposable
 {
     private const string OwnPage = "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'";
     private const string Sandbox = "sandbox allow-scripts allow-downloads; default-src 'none'; "

@@ -7,7 +7,7 @@ using RaftTorture.Simulation.Traces;
 namespace RaftTorture.Engine.Verdicts;
 
 /// <summary>Checks the traces that the nodes of a run have written against Raft's guarantees.</summary>
-public static class TraceVerdictBuilder
+internal static class TraceVerdictBuilder
 {
     public const string Checker = "traces";
 

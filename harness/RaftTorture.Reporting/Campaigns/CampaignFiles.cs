@@ -56,7 +56,7 @@ public static class CampaignFiles
 /// Writes the <c>summary.md</c> of a campaign: one line if it is valid, and otherwise a table of the systems and each bug. The bugs of
 /// controls are expected, so only the other files list them.
 /// </summary>
-public static class CampaignMarkdown
+internal static class CampaignMarkdown
 {
     public static string Render(CampaignSummary outcome, IReadOnlyList<FindingLife> lives)
     {

@@ -16,7 +16,7 @@ namespace RaftTorture.Reporting.Campaigns;
 /// <summary>
 /// The text of a validation's result: the sections that the terminal and the page share, the summary of a CI job, and <c>junit.xml</c>.
 /// </summary>
-public static class ValidationText
+internal static class ValidationText
 {
     internal const string ExpectHeading = "To accept these findings until they are fixed, add this to the target file";
 

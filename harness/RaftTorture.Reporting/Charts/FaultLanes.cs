@@ -9,7 +9,7 @@ using RaftTorture.Scenarios.Plans;
 namespace RaftTorture.Reporting.Charts;
 
 /// <summary>Lanes for fault families, leaders and violations. They label the charts below, and need no colours to be read.</summary>
-public static class FaultLanes
+internal static class FaultLanes
 {
     public static Html Render(RunSummary summary, TimeAxis time) => Html.Of(
         $"""

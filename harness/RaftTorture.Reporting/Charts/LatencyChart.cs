@@ -5,7 +5,7 @@ using RaftTorture.Reporting.Summaries;
 namespace RaftTorture.Reporting.Charts;
 
 /// <summary>Every completed operation as a dot, with its latency on a logarithmic scale, and lines for the quantiles of the ok operations.</summary>
-public static class LatencyChart
+internal static class LatencyChart
 {
     private const int ColumnWidth = 8;
 

@@ -4,7 +4,7 @@ using RaftTorture.Reporting.Summaries;
 namespace RaftTorture.Reporting.Charts;
 
 /// <summary>The picture with which a report opens: faults, leaders and the results of clients on one time axis.</summary>
-public static class OverviewChart
+internal static class OverviewChart
 {
     private const int Columns = 100, ColumnWidth = TimeAxis.Width / Columns, Gap = ColumnWidth / 8;
 

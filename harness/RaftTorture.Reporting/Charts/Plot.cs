@@ -10,7 +10,7 @@ namespace RaftTorture.Reporting.Charts;
 /// The drawing is stretched to the width of the page. Strokes and labels keep their size, because the labels are HTML and not SVG. So a chart fits small and
 /// large screens.
 /// </remarks>
-public static class Plot
+internal static class Plot
 {
     /// <summary>The height of the drawing in its own units.</summary>
     public const int Height = 1_000;

@@ -4,7 +4,7 @@ using RaftTorture.Reporting.Summaries;
 namespace RaftTorture.Reporting.Charts;
 
 /// <summary>The number of operations that ended each second, with a line for each outcome.</summary>
-public static class RateChart
+internal static class RateChart
 {
     private static readonly Outcome[] Drawn = [Outcome.Info, Outcome.Fail, Outcome.Ok];
 

@@ -7,7 +7,7 @@ using RaftTorture.Scenarios.Nodes;
 namespace RaftTorture.Reporting.Charts;
 
 /// <summary>A chart for each resource that was sampled, with a line for each node.</summary>
-public static class ResourceCharts
+internal static class ResourceCharts
 {
     /// <summary>The number of line styles in <c>report.css</c>.</summary>
     private const int Styles = 7;

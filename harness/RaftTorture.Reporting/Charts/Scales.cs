@@ -29,7 +29,7 @@ public sealed record Scale(Func<double, double> Fraction, IReadOnlyList<(double 
 }
 
 /// <summary>Round step sizes: 1, 2 or 5 times a power of ten.</summary>
-public static class RoundStep
+internal static class RoundStep
 {
     public static double AtLeast(double step)
     {

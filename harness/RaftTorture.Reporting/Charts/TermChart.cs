@@ -7,7 +7,7 @@ using RaftTorture.Scenarios.Plans;
 namespace RaftTorture.Reporting.Charts;
 
 /// <summary>The term over time, with a step for each term that had a leader. Its slope shows how frequent elections were.</summary>
-public static class TermChart
+internal static class TermChart
 {
     private const long NsPerMinute = 60_000_000_000;
 

@@ -34,7 +34,7 @@ public sealed record TimeAxis(long StartNs, long EndNs)
 
 /// <summary>Divides a run into about a hundred intervals of equal length, each at least a second long.</summary>
 /// <param name="WidthNs">The length of an interval in nanoseconds.</param>
-public sealed record TimeBuckets(long WidthNs, int Count)
+internal sealed record TimeBuckets(long WidthNs, int Count)
 {
     private const double NsPerSecond = 1e9;
 

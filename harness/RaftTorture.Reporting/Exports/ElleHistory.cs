@@ -5,7 +5,7 @@ using RaftTorture.Scenarios.Workloads;
 namespace RaftTorture.Reporting.Exports;
 
 /// <summary><c>elle.edn</c>: a history of transactions, or of registers or lists as transactions, in the form that Elle checks.</summary>
-public static class ElleHistory
+internal static class ElleHistory
 {
     private static readonly string[] Registers = [Functions.Read, Functions.Write, Functions.Cas], Lists = [Functions.Read, Functions.Append];
 

@@ -6,7 +6,7 @@ using RaftTorture.Reporting.Violations;
 namespace RaftTorture.Reporting.Exports;
 
 /// <summary><c>results.edn</c> in Jepsen's format: nested maps with <c>:valid?</c>, checkers by name, and keys under <c>:results</c>.</summary>
-public static class ResultsEdn
+internal static class ResultsEdn
 {
     public static string Render(Verdict verdict) => $"{MapOf(verdict, indent: 0)}\n";
 

@@ -81,7 +81,7 @@ public static class RunMarkdown
 }
 
 /// <summary><c>repro.sh</c>: repeats the run.</summary>
-public static class RepeatScript
+internal static class RepeatScript
 {
     public static string Render(RunRecord record)
     {

@@ -10,7 +10,7 @@ namespace RaftTorture.Reporting.Exports;
 
 /// <summary>SARIF 2.1.0 (OASIS), which code hosts show as alerts. An invalid result is an error, an unknown one is a warning, and valid ones are omitted.</summary>
 /// <remarks>GitHub's code scanning also requires fields that are optional in SARIF: descriptions of rules, whole regions, fingerprints.</remarks>
-public static class SarifLog
+internal static class SarifLog
 {
     private const string Schema = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json";
 

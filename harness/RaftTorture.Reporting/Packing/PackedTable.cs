@@ -10,7 +10,7 @@ namespace RaftTorture.Reporting.Packing;
 /// with seven bits in a byte, so that a million operations need a few megabytes. <c>packed.js</c> reads the format.
 /// </summary>
 /// <param name="maxCharacters">Longer texts are cut. The run's files have the full texts.</param>
-public sealed class PackedTable(int maxCharacters)
+internal sealed class PackedTable(int maxCharacters)
 {
     private readonly List<byte> _numbers = [];
     private readonly OrderedDictionary<string, int> _texts = [];

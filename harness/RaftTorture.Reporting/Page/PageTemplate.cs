@@ -11,7 +11,7 @@ namespace RaftTorture.Reporting.Page;
 /// Its content security policy allows only that script, identified by its hash, and no requests. Even if text from a history became markup
 /// by mistake, it could not run.
 /// </remarks>
-public static class PageTemplate
+internal static class PageTemplate
 {
     /// <summary>The files of a page that has neither a timeline nor a replay.</summary>
     public static readonly string[] OverviewFiles = ["overview.css", "page.js", "coverage.js"];
@@ -75,7 +75,7 @@ public static class PageTemplate
 }
 
 /// <summary>Reads files that are embedded in the assembly.</summary>
-public static class PageResource
+internal static class PageResource
 {
     public static string Read(string fileName)
     {

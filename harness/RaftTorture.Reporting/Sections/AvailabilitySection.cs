@@ -7,7 +7,7 @@ using static RaftTorture.Reporting.Markup.Elements;
 namespace RaftTorture.Reporting.Sections;
 
 /// <summary>Shows how soon requests succeeded again after each fault, and the intervals in which none did.</summary>
-public static class AvailabilitySection
+internal static class AvailabilitySection
 {
     private const int MostOutages = 20;
 

@@ -7,7 +7,7 @@ using RaftTorture.Scenarios.Nodes;
 namespace RaftTorture.Reporting.Sections;
 
 /// <summary>Charts of faults, rate, latency, term and resources with one time axis.</summary>
-public static class ChartsSection
+internal static class ChartsSection
 {
     public static Html Render(RunSummary summary, IReadOnlyList<ResourceSample> resources)
     {

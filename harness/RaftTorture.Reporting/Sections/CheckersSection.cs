@@ -11,7 +11,7 @@ namespace RaftTorture.Reporting.Sections;
 /// <summary>
 /// The verdicts of all checkers. Invalid and unknown ones are open and show their evidence; valid ones are closed. Of several violations the first is open.
 /// </summary>
-public static class CheckersSection
+internal static class CheckersSection
 {
     public static Html Render(RunSummary summary)
     {
@@ -80,7 +80,7 @@ public static class CheckersSection
 }
 
 /// <summary>The events that prove a violation. Each links to its place in the timeline.</summary>
-public static class EvidenceTable
+internal static class EvidenceTable
 {
     public static Html Render(IReadOnlyList<HistoryEvent> evidence)
     {

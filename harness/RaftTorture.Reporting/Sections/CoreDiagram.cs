@@ -10,7 +10,7 @@ namespace RaftTorture.Reporting.Sections;
 /// the times are in the labels. Shaded areas show when a value must have been present. Numbered points show where each operation takes effect in the longest
 /// order that still works.
 /// </summary>
-public static class CoreDiagram
+internal static class CoreDiagram
 {
     private const int Width = 1000;
     private const int Height = 24;

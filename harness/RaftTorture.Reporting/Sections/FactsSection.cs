@@ -8,7 +8,7 @@ using static RaftTorture.Reporting.Markup.Elements;
 namespace RaftTorture.Reporting.Sections;
 
 /// <summary>The figures of a run, the command that repeats it, and its environment.</summary>
-public static class FactsSection
+internal static class FactsSection
 {
     public static Html Render(RunSummary summary) => Section(
         "facts",

@@ -8,7 +8,7 @@ using static RaftTorture.Reporting.Markup.Elements;
 namespace RaftTorture.Reporting.Sections;
 
 /// <summary>A linearization as a folded list. If it is long, only the end is shown, because that is where the violation is.</summary>
-public static class LinearizationList
+internal static class LinearizationList
 {
     private const int MostOperations = 200;
     private const int MostKeys = 10;

@@ -14,7 +14,7 @@ namespace RaftTorture.Reporting.Sections;
 public sealed record LogExcerpt(string Node, string File, IReadOnlyList<string> Before, IReadOnlyList<string> After, int FirstLine);
 
 /// <summary>The nodes' logs around the first violation or crash. The log of the node that responded or crashed is expanded.</summary>
-public static class LogsSection
+internal static class LogsSection
 {
     private const int MostOfLine = 400;
 

@@ -6,7 +6,7 @@ using static RaftTorture.Reporting.Markup.Elements;
 namespace RaftTorture.Reporting.Sections;
 
 /// <summary>All faults and heals, with the measured proof of each.</summary>
-public static class ReceiptsSection
+internal static class ReceiptsSection
 {
     public static Html Render(RunSummary summary)
     {

@@ -5,7 +5,7 @@ using static RaftTorture.Reporting.Markup.Elements;
 namespace RaftTorture.Reporting.Sections;
 
 /// <summary>The lines that nodes logged again and again. Those about lost connections are folded, so that they hide no others.</summary>
-public static class RepeatedLinesSection
+internal static class RepeatedLinesSection
 {
     private const int MaxRows = 10;
 

@@ -5,7 +5,7 @@ using RaftTorture.Reporting.Replay;
 namespace RaftTorture.Reporting.Sections;
 
 /// <summary>The replay of the nodes' traces. Without traces, neither it nor the links to it are shown.</summary>
-public static class ReplaySection
+internal static class ReplaySection
 {
     public static Html Render(ReplayData? replayData) => replayData is null
         ? Html.Empty

@@ -5,7 +5,7 @@ using RaftTorture.Reporting.Timelines;
 namespace RaftTorture.Reporting.Sections;
 
 /// <summary>Every operation as a bar, with a row for each client. The page's script draws it.</summary>
-public static class TimelineSection
+internal static class TimelineSection
 {
     /// <summary>Each row has 10 to 24 pixels, and the axis 40. The page sets the height, so that drawing moves nothing.</summary>
     private static int Height(RunSummary summary)

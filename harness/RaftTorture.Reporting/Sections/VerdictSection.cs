@@ -14,7 +14,7 @@ using static RaftTorture.Reporting.Markup.Elements;
 namespace RaftTorture.Reporting.Sections;
 
 /// <summary>The header of the report: the verdict, its pictures, and then the first incident or what was tested.</summary>
-public static class VerdictSection
+internal static class VerdictSection
 {
     public static Html Render(RunSummary summary, bool hasReplay, bool hasLogs)
     {

@@ -7,7 +7,7 @@ using static RaftTorture.Reporting.Markup.Elements;
 namespace RaftTorture.Reporting.Sections;
 
 /// <summary>Explains a violation: its class, the operations that contradict each other, figures, and the longest order that still works.</summary>
-public static class ViolationSection
+internal static class ViolationSection
 {
     public static Html Render(Violation? violation, RunSummary summary)
     {

@@ -9,7 +9,7 @@ using RaftTorture.Scenarios.Faults;
 namespace RaftTorture.Reporting.Timelines;
 
 /// <summary>The data of the timeline as columns for <c>operations.js</c>. Times are in microseconds; texts are indexes in the table.</summary>
-public static class TimelineData
+internal static class TimelineData
 {
     private const long NsPerUs = 1_000;
 

@@ -26,7 +26,8 @@ public enum OperationRole
 /// </param>
 /// <param name="BeganNs">Nanoseconds after the first impossible event; usually negative.</param>
 /// <param name="EndedNs">The same; null if the operation had not ended by then.</param>
-public sealed record CoreRow(string Operation, string Process, long BeganNs, long? EndedNs, OperationRole Part, HistoryEvent Invocation, HistoryEvent? Completion)
+internal sealed record CoreRow(
+    string Operation, string Process, long BeganNs, long? EndedNs, OperationRole Part, HistoryEvent Invocation, HistoryEvent? Completion)
 {
     /// <summary>The maximum number of operations to show: the impossible one, and those that started last.</summary>
     public const int MostShown = 50;

@@ -6,7 +6,7 @@ using RaftTorture.Scenarios.Workloads;
 namespace RaftTorture.Reporting.Violations;
 
 /// <summary>Describes an operation in a few words: the request and its result.</summary>
-public static class OperationWords
+internal static class OperationWords
 {
     /// <summary>Longer values are cut. The history has them in full.</summary>
     private const int MostCharacters = 60;

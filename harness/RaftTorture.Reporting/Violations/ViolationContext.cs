@@ -12,7 +12,7 @@ namespace RaftTorture.Reporting.Violations;
 /// <summary>The response that makes a run invalid.</summary>
 /// <param name="Asked">Its request.</param>
 /// <param name="Other">The response of another node that it contradicts, if the checker names one without explaining the violation.</param>
-public sealed record WrongAnswer(HistoryEvent Asked, HistoryEvent Answer, HistoryEvent? Other = null)
+internal sealed record WrongAnswer(HistoryEvent Asked, HistoryEvent Answer, HistoryEvent? Other = null)
 {
     /// <summary>
     /// Returns the response of the violation in the headline or, if the checker explains none, the last response in its evidence.

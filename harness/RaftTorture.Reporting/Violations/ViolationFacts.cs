@@ -5,7 +5,7 @@ using RaftTorture.Reporting.Summaries;
 namespace RaftTorture.Reporting.Violations;
 
 /// <summary>Figures of a violation, each with a name and a value.</summary>
-public static class ViolationFacts
+internal static class ViolationFacts
 {
     private const double NsPerMs = 1e6;
 

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace RaftTorture.Scenarios.Faults;
 
 /// <summary>The directed links that a partition of each shape cuts. The order of the nodes decides their positions.</summary>
-public static class PartitionShapes
+internal static class PartitionShapes
 {
     /// <summary>Cuts all links between two sides.</summary>
     public static ImmutableArray<Link> Between(IReadOnlyList<string> side, IReadOnlyList<string> other) =>

@@ -42,7 +42,7 @@ public sealed record TimeLimit<T>(long LengthNs, IGenerator<T> Inner) : IGenerat
 /// An unknown operation stays pending for ever, and each overlapping one doubles the search for a linearization. Operations in flight when the limit
 /// is reached may still end unknown, so a key gets at most the limit plus one for each worker.
 /// </remarks>
-public sealed record UnknownLimit<T>(int Count, IGenerator<T> Inner) : IGenerator<T>
+internal sealed record UnknownLimit<T>(int Count, IGenerator<T> Inner) : IGenerator<T>
 {
     public Step<T> Next(Context context) =>
         Count <= 0 ? new Step<T>.Done() : Inner.Next(context).Wrap(inner => this with { Inner = inner });
@@ -125,7 +125,7 @@ public sealed record Any<T>(ImmutableArray<IGenerator<T>> Inner) : IGenerator<T>
 }
 
 /// <summary>Gives each worker its own generator, by the worker's number. Done when all are done.</summary>
-public sealed record EachWorker<T>(ImmutableArray<IGenerator<T>> Own) : IGenerator<T>
+internal sealed record EachWorker<T>(ImmutableArray<IGenerator<T>> Own) : IGenerator<T>
 {
     public Step<T> Next(Context context) =>
         Any<T>.FirstOf(Own, context.Free, worker => context with { Free = [worker] }, then => new EachWorker<T>(then));

@@ -11,7 +11,7 @@ public sealed record KeyOperations(string Key, IGenerator<Operation> Load);
 /// each key, so that it can be checked however long the run is.
 /// </summary>
 /// <remarks>Each operation picks a random active key instead of the next one, so that workers also collide on the same key.</remarks>
-public sealed record RotatingKeys : IGenerator<Operation>
+internal sealed record RotatingKeys : IGenerator<Operation>
 {
     private readonly Func<long, KeyOperations> _open;
 

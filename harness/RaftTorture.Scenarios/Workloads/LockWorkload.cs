@@ -13,7 +13,7 @@ namespace RaftTorture.Scenarios.Workloads;
 /// Only one lock is in use at a time, whatever the plan's number of keys. A process with an unknown outcome continues as a new process, which holds
 /// nothing. With one lock, the generator sees everything that happens to the holder.
 /// </remarks>
-public static class LockWorkload
+internal static class LockWorkload
 {
     public const string Name = "lock";
 

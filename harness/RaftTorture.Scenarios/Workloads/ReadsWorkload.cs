@@ -11,7 +11,7 @@ namespace RaftTorture.Scenarios.Workloads;
 /// Reads and writes registers, with bursts of reads after failures. A new leader that serves reads before it knows the commit index shows stale data
 /// only then (thesis 6.4).
 /// </summary>
-public static class ReadsWorkload
+internal static class ReadsWorkload
 {
     public const string Name = "reads";
 

@@ -15,7 +15,7 @@ namespace RaftTorture.Scenarios.Workloads;
 /// Each read names the position from which it wants changes, so the history shows where a consumer resumed. A client may keep a stream
 /// open as long as each read continues the last one.
 /// </remarks>
-public static class StreamWorkloads
+internal static class StreamWorkloads
 {
     public const string Log = "log";
     public const string Watch = "watch";

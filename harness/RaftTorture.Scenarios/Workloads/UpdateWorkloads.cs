@@ -8,7 +8,7 @@ using RaftTorture.Scenarios.Plans;
 namespace RaftTorture.Scenarios.Workloads;
 
 /// <summary>The workloads whose objects have one kind of update, and a read of the whole object.</summary>
-public static class UpdateWorkloads
+internal static class UpdateWorkloads
 {
     public const string Append = "append", Set = "set", Counter = "counter";
 

@@ -3,7 +3,7 @@ using RaftTorture.Raft;
 namespace RaftTorture.Simulation.Faults;
 
 /// <summary>Describes what a fault does, in a sentence without the full stop.</summary>
-public static class FaultDescription
+internal static class FaultDescription
 {
     public static string Of(Fault fault) => fault switch
     {

@@ -6,7 +6,7 @@ namespace RaftTorture.Simulation.Invariants;
 /// <summary>
 /// A client gets a success reply only after its own entry is committed, and applied by the node that replies (section 5.3).
 /// </summary>
-public sealed class AcknowledgedIsApplied : Invariant
+internal sealed class AcknowledgedIsApplied : Invariant
 {
     private readonly CommitLedger _ledger = new();
 
@@ -80,7 +80,7 @@ public sealed class ExactlyOnce : Invariant
 /// A read sees everything that any node had committed when the read was requested. This detects many linearizability violations without a
 /// search.
 /// </summary>
-public sealed class FreshRead : Invariant
+internal sealed class FreshRead : Invariant
 {
     private readonly Dictionary<long, LogIndex> _committedWhenAsked = [];
     private LogIndex _committed;
@@ -104,7 +104,7 @@ public sealed class FreshRead : Invariant
 /// No node becomes leader while a leader of an earlier term can still serve lease reads, measured in true time (thesis 6.4.1).
 /// </summary>
 /// <remarks>A leader gives up its lease when it sends TimeoutNow to its successor, and when it steps down.</remarks>
-public sealed class LeaseDisjoint : Invariant
+internal sealed class LeaseDisjoint : Invariant
 {
     private readonly SortedList<Term, (NodeId Leader, long UntilMs)> _leases = [];
     private readonly HashSet<Term> _ledTerms = [];

@@ -26,7 +26,7 @@ public sealed class CommitRule : Invariant
 /// A follower commits only entries that a leader has committed before, because it learns the commit index from leaders (Figure 2).
 /// </summary>
 /// <remarks>This also detects a follower that commits different entries of its own at these indexes.</remarks>
-public sealed class LeaderCommitsFirst : Invariant
+internal sealed class LeaderCommitsFirst : Invariant
 {
     private readonly PerNode<bool> _hasLed = new();
     private readonly List<Term> _committed = [];
@@ -82,7 +82,7 @@ public sealed class StateMachineSafety : Invariant
 /// A snapshot equals the state, including the configuration, after applying its entries one by one (section 7). Every node
 /// that continues from a snapshot is checked, the one that wrote it included.
 /// </summary>
-public sealed class SnapshotEquivalence : Invariant
+internal sealed class SnapshotEquivalence : Invariant
 {
     private readonly List<(ulong StateHash, Configuration? Members)> _reference = [(0, null)];
 
@@ -106,7 +106,7 @@ public sealed class SnapshotEquivalence : Invariant
 }
 
 /// <summary>When all faults have ended and every entry is applied, all members have the same log, configuration and state.</summary>
-public sealed class Convergence : Invariant
+internal sealed class Convergence : Invariant
 {
     public override void OnSettled(IReadOnlyList<(NodeView Node, ulong StateHash)> members)
     {

@@ -9,7 +9,7 @@ namespace RaftTorture.Simulation.Invariants;
 /// The entries may also have been on the disk and been replaced by a leader of a later term since. One flush covers a batch, which may
 /// contain both.
 /// </remarks>
-public sealed class PersistBeforeSend : Invariant
+internal sealed class PersistBeforeSend : Invariant
 {
     public override void OnSend(Message message, DurableStateView senders)
     {
@@ -31,7 +31,7 @@ public sealed class PersistBeforeSend : Invariant
 }
 
 /// <summary>An entry that a follower has acknowledged stays on its disk until a leader of a later term removes it (section 5.3).</summary>
-public sealed class AckIsKept : Invariant
+internal sealed class AckIsKept : Invariant
 {
     private readonly PerNode<(int Disk, Entry? Entry, Term Term)> _agreed = new();
 
@@ -62,7 +62,7 @@ public sealed class AckIsKept : Invariant
 /// Only the last committed entry is checked, because logs with the same last entry are equal (<see cref="LogMatching"/>). A voter that lost
 /// its disk counts as if it still had its data: the others ignore it, so it cannot help to elect a leader without the entry.
 /// </remarks>
-public sealed class CommittedIsDurable : Invariant
+internal sealed class CommittedIsDurable : Invariant
 {
     private readonly CommitLedger _ledger = new();
     private readonly HashSet<(NodeId Node, LogIndex JoinedAt)> _lost = [];

@@ -31,7 +31,7 @@ public sealed class ElectionSafety : Invariant
 /// <summary>
 /// A node grants one vote per term, even across restarts, unless it loses its disk. A candidate counts as voting for itself (section 5.2).
 /// </summary>
-public sealed class VoteOnce : Invariant
+internal sealed class VoteOnce : Invariant
 {
     private readonly Dictionary<(NodeId Voter, int Disk, Term Term), NodeId> _votes = [];
 
@@ -76,7 +76,7 @@ public sealed class LeaderCompleteness : Invariant
 /// <summary>
 /// Term, commit index and snapshot index never decrease while a node runs. The term in its messages never decreases even across restarts.
 /// </summary>
-public sealed class Monotone : Invariant
+internal sealed class Monotone : Invariant
 {
     private readonly PerNode<(int Incarnation, Term Term, LogIndex CommitIndex, LogIndex Snapshot)> _seen = new();
     private readonly PerNode<(int Disk, Term Term)> _told = new();

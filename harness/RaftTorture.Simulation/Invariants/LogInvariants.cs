@@ -5,7 +5,7 @@ using RaftTorture.Raft;
 namespace RaftTorture.Simulation.Invariants;
 
 /// <summary>A leader never overwrites or deletes entries of its log; it only appends (section 5.3).</summary>
-public sealed class LeaderAppendOnly : Invariant
+internal sealed class LeaderAppendOnly : Invariant
 {
     private readonly PerNode<(Term Term, Entry? Last)> _known = new();
 
@@ -80,7 +80,7 @@ public sealed class LogMatching : Invariant
 /// A new entry in a follower's log is also in its leader's log. A removed entry returns only if a leader sends it again (section 5.3).
 /// </summary>
 /// <remarks><see cref="RestartFidelity"/> checks that no entry returns through a restart.</remarks>
-public sealed class NoZombies : Invariant
+internal sealed class NoZombies : Invariant
 {
     private readonly CurrentLeaders _leaders = new();
     private readonly PerNode<Entry> _last = new();
@@ -110,7 +110,7 @@ public sealed class NoZombies : Invariant
 /// <see cref="PersistBeforeSend"/> checks that they are on its disk. Replies to a deposed leader are not checked, because it does not count
 /// them.
 /// </remarks>
-public sealed class HonestAck : Invariant
+internal sealed class HonestAck : Invariant
 {
     private readonly CurrentLeaders _leaders = new();
 
@@ -136,7 +136,7 @@ public sealed class HonestAck : Invariant
 /// During a term, the match index of a follower never decreases, never exceeds the leader's own log, and stays below the next index to send
 /// (Figure 2, matchIndex).
 /// </summary>
-public sealed class FollowerProgress : Invariant
+internal sealed class FollowerProgress : Invariant
 {
     private readonly PerNode<Matches> _matches = new();
 
@@ -171,7 +171,7 @@ public sealed class FollowerProgress : Invariant
 /// The log starts at or before the end of the snapshot, the snapshot contains only committed entries, committed entries are in the log, and
 /// only they are applied.
 /// </summary>
-public sealed class IndexOrder : Invariant
+internal sealed class IndexOrder : Invariant
 {
     private readonly PerNode<LogIndex> _commits = new();
 

@@ -11,7 +11,7 @@ namespace RaftTorture.Simulation.Invariants;
 /// A decision is a won election or a commit by a leader. Decisions are ordered by term, not by time, because an old leader may learn late
 /// that a quorum has agreed.
 /// </remarks>
-public sealed class ConfigurationOverlap : Invariant
+internal sealed class ConfigurationOverlap : Invariant
 {
     private readonly SortedList<Term, List<Configuration>> _decided = [];
     private readonly PerNode<(bool IsLeader, Term Term, LogIndex Commit)> _seen = new();
@@ -34,7 +34,8 @@ public sealed class ConfigurationOverlap : Invariant
         if (inTerm.Count > 0 && inTerm[^1].Equals(configuration))
             return;
         var place = _decided.IndexOfKey(term);
-        var earlier = inTerm.Count > 0 ? inTerm[^1] : place > 0 ? _decided.Values[place - 1][^1] : null;
+        var ofEarlierTerm = place > 0 ? _decided.Values[place - 1][^1] : null;
+        var earlier = inTerm.LastOrDefault() ?? ofEarlierTerm;
         var later = place + 1 < _decided.Count ? _decided.Values[place + 1][0] : null;
         inTerm.Add(configuration);
         foreach (var neighbour in new[] { earlier, later }.OfType<Configuration>())
@@ -65,7 +66,7 @@ public sealed class ConfigurationOverlap : Invariant
 /// A leader starts a membership change only if no other change is uncommitted, and if it has committed an entry of its own term.
 /// </summary>
 /// <remarks>Thesis 4.1, with Ongaro's correction of July 2015.</remarks>
-public sealed class OneChangeAtATime : Invariant
+internal sealed class OneChangeAtATime : Invariant
 {
     public override void OnStep(NodeView node, IReadOnlyList<DurableStateView> disks)
     {
@@ -98,7 +99,7 @@ public sealed class OneChangeAtATime : Invariant
 /// learner has caught up (thesis 4.2.1).
 /// </summary>
 /// <param name="maxBehind">How many entries the learner may lack, as configured on the nodes.</param>
-public sealed class PromotedHasCaughtUp(int maxBehind) : Invariant
+internal sealed class PromotedHasCaughtUp(int maxBehind) : Invariant
 {
     private readonly PerNode<(Term Term, Configuration Members)?> _led = new();
 

@@ -4,7 +4,7 @@ namespace RaftTorture.Simulation.Invariants;
 
 /// <summary>Only uncommitted entries are removed, and only if conflicting entries replace them (section 5.3).</summary>
 /// <remarks>Exception: a snapshot removes the whole log if the log does not contain the snapshot's last entry (section 7).</remarks>
-public sealed class TruncationGuard : Invariant
+internal sealed class TruncationGuard : Invariant
 {
     private readonly PerNode<LastSeenLog> _logs = new();
     private readonly PerNode<LogIndex> _commits = new();

@@ -8,7 +8,7 @@ using RaftTorture.Simulation.Runs;
 namespace RaftTorture.Simulation.Nodes;
 
 /// <summary>The settings that all nodes of a simulated cluster share.</summary>
-public sealed record NodeSetup
+internal sealed record NodeSetup
 {
     public static readonly RunPlan DefaultPlan = new() { Seed = 0, MaxInboxMessages = int.MaxValue, MaxInboxRequests = int.MaxValue };
 

@@ -297,4 +297,5 @@ internal sealed class Inbox
 }
 
 /// <summary>A node crashed or could not start, because it found a contradiction in its own state or threw an exception.</summary>
-public sealed class NodeCrashException(NodeId node, Exception cause) : Exception($"{node}: {cause.GetType().Name}: {cause.Message}", cause);
+internal sealed class NodeCrashException(NodeId node, Exception cause)
+    : Exception($"{node}: {cause.GetType().Name}: {cause.Message}", cause);

@@ -9,7 +9,7 @@ namespace RaftTorture.Simulation.Runs;
 /// </summary>
 /// <param name="Words">Describes a value that is not the default.</param>
 /// <param name="Reset">Returns the plan with the default value.</param>
-public sealed record PlanSetting(Func<RunPlan, string> Words, Func<RunPlan, RunPlan> Reset)
+internal sealed record PlanSetting(Func<RunPlan, string> Words, Func<RunPlan, RunPlan> Reset)
 {
     private static readonly RunPlan Default = new() { Seed = 0 };
 

@@ -2,7 +2,7 @@ namespace RaftTorture.Simulation.Shrinking;
 
 /// <summary>Removes items from a failing input until every remaining one is needed.</summary>
 /// <remarks>The algorithm ddmin: Zeller and Hildebrandt, Simplifying and Isolating Failure-Inducing Input, IEEE TSE 28(2), 2002.</remarks>
-public static class DeltaDebugging
+internal static class DeltaDebugging
 {
     /// <param name="all">The failing input.</param>
     /// <param name="firstThatFails">Tries lists in order. Returns the first that fails, or a part of it that also fails; null if none does.</param>

@@ -126,7 +126,7 @@ internal sealed class TraceInvariants
 }
 
 /// <summary>The information that an invariant needs. Each value includes the ones before it.</summary>
-public enum RequiredTraceData
+internal enum RequiredTraceData
 {
     /// <summary>Roles, terms, votes and commit indexes, which every line has.</summary>
     State,

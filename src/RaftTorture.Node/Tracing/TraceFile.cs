@@ -8,7 +8,7 @@ namespace RaftTorture.Node.Tracing;
 /// durability.
 /// </summary>
 /// <remarks>If the file cannot be written, the node stops. A trace with missing lines would report violations for a correct node.</remarks>
-public sealed class TraceFile : ITraceSink, IDisposable
+internal sealed class TraceFile : ITraceSink, IDisposable
 {
     private const int BufferBytes = 1024 * 1024;
     private const int TailBytes = 4096;

@@ -104,7 +104,7 @@ public closed record ScenarioStep
 /// The words that a step may use instead of a node's name. A numbered role, such as <c>follower1</c>, stays bound to the node that it meant
 /// at its first use.
 /// </summary>
-public static partial class Roles
+internal static partial class Roles
 {
     public const string Leader = "leader", Follower = "follower", Followers = "followers", All = "all";
 

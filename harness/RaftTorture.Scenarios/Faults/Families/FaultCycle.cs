@@ -7,7 +7,7 @@ namespace RaftTorture.Scenarios.Faults;
 public delegate Fault? DrawFault(ImmutableArray<string> nodes, ClusterView cluster, ref SeededRandom random);
 
 /// <summary>Repeats the faults of one family indefinitely. Each fault is healed before the next one of its family.</summary>
-public sealed record FaultCycle(ImmutableArray<string> Nodes, DrawFault Draw, SeededRandom SeededRandom) : IGenerator<Fault>
+internal sealed record FaultCycle(ImmutableArray<string> Nodes, DrawFault Draw, SeededRandom SeededRandom) : IGenerator<Fault>
 {
     private const long RetryNs = 200_000_000;
 

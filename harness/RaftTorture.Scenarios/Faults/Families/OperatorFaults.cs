@@ -5,7 +5,7 @@ using RaftTorture.Scenarios.Generators;
 namespace RaftTorture.Scenarios.Faults;
 
 /// <summary>Generates what an operator does to a cluster: leadership transfers, membership changes and restarts.</summary>
-public static class OperatorFaults
+internal static class OperatorFaults
 {
     public static readonly ImmutableArray<string> MembershipTargets = ["one", "primary"];
 

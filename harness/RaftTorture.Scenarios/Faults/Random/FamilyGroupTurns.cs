@@ -11,7 +11,7 @@ namespace RaftTorture.Scenarios.Faults;
 /// </remarks>
 /// <param name="LengthNs">The planned time of all turns together.</param>
 /// <param name="Groups">The groups, one per turn.</param>
-public sealed record FamilyGroupTurns(long LengthNs, ImmutableArray<FamilyGroup> Groups) : IGenerator<Fault>
+internal sealed record FamilyGroupTurns(long LengthNs, ImmutableArray<FamilyGroup> Groups) : IGenerator<Fault>
 {
     private long? StartNs { get; init; }
 
@@ -86,7 +86,7 @@ public sealed record FamilyGroupTurns(long LengthNs, ImmutableArray<FamilyGroup>
 
 /// <summary>Heals all active faults, once each, in the order of <see cref="FaultKind"/>.</summary>
 /// <remarks>A fault whose heal was not confirmed stays active. It is healed again at the end of the run.</remarks>
-public sealed record HealAll : IGenerator<Fault>
+internal sealed record HealAll : IGenerator<Fault>
 {
     private const long RetryNs = 50_000_000;
 

@@ -6,7 +6,8 @@ namespace RaftTorture.Scenarios.Faults.Sequences;
 
 /// <summary>Repeats a fault sequence for ever, with a pause before each round. If a stage is not possible in time, the round is aborted.</summary>
 /// <param name="IntervalNs">The nemesis interval, of which pauses are fractions.</param>
-public sealed record FaultSequenceGenerator(FaultSequence FaultSequence, ImmutableArray<string> Nodes, long IntervalNs, SeededRandom SeededRandom) : IGenerator<Fault>
+internal sealed record FaultSequenceGenerator(
+    FaultSequence FaultSequence, ImmutableArray<string> Nodes, long IntervalNs, SeededRandom SeededRandom) : IGenerator<Fault>
 {
     private const long RetryNs = 10_000_000;
 

@@ -6,7 +6,7 @@ namespace RaftTorture.Scenarios.Faults.Triggers;
 /// Repeats a trigger indefinitely: it waits for the condition, injects the fault, heals it after a while, and waits again.
 /// </summary>
 /// <param name="Plan">The nodes, and the nemesis interval.</param>
-public sealed record TriggeredFaults(Trigger Trigger, DrawFault Draw, Plans.Plan Plan, SeededRandom SeededRandom) : IGenerator<Fault>
+internal sealed record TriggeredFaults(Trigger Trigger, DrawFault Draw, Plans.Plan Plan, SeededRandom SeededRandom) : IGenerator<Fault>
 {
     /// <summary>The polling interval: shorter than a round trip between nodes with a disk write.</summary>
     private const long PollNs = 2_000_000;

@@ -7,7 +7,7 @@ using RaftTorture.Scenarios.Plans;
 namespace RaftTorture.Scenarios.Workloads.Maelstrom;
 
 /// <summary>Adds numbers to one counter, which may reach other nodes later. At the end every node must have their sum.</summary>
-public static class CounterWorkloads
+internal static class CounterWorkloads
 {
     public const string GrowOnly = "g-counter", PositiveNegative = "pn-counter";
 

@@ -6,7 +6,7 @@ using RaftTorture.Scenarios.Generators;
 namespace RaftTorture.Scenarios.Workloads.Maelstrom;
 
 /// <summary>Sends texts, and expects each back.</summary>
-public static class EchoWorkload
+internal static class EchoWorkload
 {
     public const string Name = "echo";
 

@@ -6,7 +6,7 @@ using RaftTorture.Scenarios.Generators;
 namespace RaftTorture.Scenarios.Workloads.Maelstrom;
 
 /// <summary>Asks for ids, which must all be different.</summary>
-public static class UniqueIdsWorkload
+internal static class UniqueIdsWorkload
 {
     public const string Name = "unique-ids";
 

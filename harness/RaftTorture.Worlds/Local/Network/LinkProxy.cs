@@ -20,7 +20,7 @@ public enum LinkDirection
 /// A blackholed link still accepts connections and a limited number of bytes, but delivers nothing. When it heals, the held bytes arrive, as TCP retransmission
 /// would deliver them after a real outage. Bytes are never lost in the middle of a stream, because TCP rules that out.
 /// </remarks>
-public sealed class LinkProxy : IAsyncDisposable
+internal sealed class LinkProxy : IAsyncDisposable
 {
     /// <summary>
     /// The pause after running out of file descriptors. A caller that cannot be accepted stays in the queue and would cause the same error at once.
