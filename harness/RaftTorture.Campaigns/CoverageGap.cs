@@ -63,8 +63,12 @@ internal sealed record CoverageGap(NotTested Why, string Gain, IReadOnlyList<str
             .Union(validation.Obligations.Blocked.Where(_ => !validation.HasStopped).Select(each => (each.Method, each.Name)));
     }
 
-    private static string? AlsoLate(ValidationSummary validation) =>
-        validation.HasStopped ? "further tests" : validation.Coverage.OpenClasses > 0 ? "further faults" : null;
+    private static string? AlsoLate(ValidationSummary validation)
+    {
+        if (validation.HasStopped)
+            return "further tests";
+        return validation.Coverage.OpenClasses > 0 ? "further faults" : null;
+    }
 
     /// <summary>The gaps that belong to no rule, activity, operation or situation.</summary>
     private static IEnumerable<CoverageGap> OfSingleTests(ValidationSummary validation)

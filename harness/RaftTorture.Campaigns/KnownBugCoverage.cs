@@ -14,5 +14,6 @@ internal sealed record KnownBugCoverage(int Passed, int Failed, int Unfinished)
     }
 
     public override string ToString() => $"{Passed} of {English.Count(All, "test")} of known bugs passed"
-        + (Failed > 0 ? $", {Failed} failed" : "") + (Unfinished > 0 ? $", {Unfinished} not tested" : "");
+        + (Failed > 0 ? $", {Failed} failed" : "")
+        + (Unfinished > 0 ? $", {Unfinished} not tested" : "");
 }

@@ -43,7 +43,9 @@ internal sealed class Untested(ValidationSummary validation)
             return new(GapKind.Blocker, item.IsSkipped ? blocker : $"most likely because {blocker}");
         if (Missing.FirstOrDefault(each => each.IsNeededBy(method, name)) is { } prerequisite)
             return prerequisite.Explain(validation.Plan.Audience);
-        return ValidationCoverage.IsLate(item) ? Late : new(item.IsSkipped ? GapKind.Optional : GapKind.NoResult, item.Why);
+        if (ValidationCoverage.IsLate(item))
+            return Late;
+        return new(item.IsSkipped ? GapKind.Optional : GapKind.NoResult, item.Why);
     }
 
     /// <summary>Says why a kind of fault has not been injected at every kind of step of an activity; null if it has.</summary>
@@ -65,7 +67,9 @@ internal sealed class Untested(ValidationSummary validation)
         var best = _coverage.Situations.Where(each => each.Name == name)
             .OrderByDescending(each => (each.WhyNot is null, each.Begun > 0, each.WhyNot == Coverage.NoTurn))
             .FirstOrDefault();
-        return best is null ? null : new(name, best.WhyNot is null ? Validity.Valid : Validity.Unknown, best.WhyNot ?? "")
+        if (best is null)
+            return null;
+        return new(name, best.WhyNot is null ? Validity.Valid : Validity.Unknown, best.WhyNot ?? "")
         {
             IsSkipped = true,
             LackedTime = best.WhyNot == Coverage.NoTurn,

@@ -248,7 +248,11 @@ public sealed class ValidationSchedule : ICaseSchedule
             replays.Comparison(Method.Check, running), replays.Comparison(Method.Rules, running), replays.InRealTime(running),
         ];
         foreach (var each in urgent.OfType<CampaignCase>())
-            yield return (each.IsSweep ? !hasOtherSweep : mayRunInRealTime) ? each : null;
+        {
+            var mayRun = each.IsSweep ? !hasOtherSweep : mayRunInRealTime;
+            yield return mayRun ? each : null;
+        }
+
         if (hasOtherSweep)
             yield break;
         var isRunDue = MayRun(Method.Run) && CountOf(Method.Run) == 0 && !running.Any(each => each is { Method: Method.Run, Known: null });

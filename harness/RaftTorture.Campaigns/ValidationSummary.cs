@@ -144,7 +144,9 @@ public sealed record ValidationSummary : CampaignSummary
     public string? WhyNotTested(Method method, string name, string? fault = null)
     {
         var hasFailed = Coverage.SubjectsOf(method).Any(item => item.Name == name && item.Validity == Validity.Invalid);
-        var why = fault is not null ? Untested.WhyNotCovered(name, fault) : hasFailed ? null : Untested.Why(method, name);
+        if (hasFailed && fault is null)
+            return null;
+        var why = fault is null ? Untested.Why(method, name) : Untested.WhyNotCovered(name, fault);
         return why is null ? null : Plan.Audience.Reword($"{why}");
     }
 

@@ -50,7 +50,8 @@ public sealed class ManualTests
     public void The_schema_of_plans_lists_every_activity() => AssertChoices("activities", Activity.Names.Prepend(Activity.Any));
 
     private static IEnumerable<string> PrerequisitesOf(Rule rule) => Present(
-        (rule.Prerequisites.HasFlag(RulePrerequisites.DuplicateDetection), "[`detects-duplicates`](target-reference.md#deletes-and-retries)"),
+        (rule.Prerequisites.HasFlag(RulePrerequisites.DuplicateDetection),
+            "[`detects-duplicates`](target-reference.md#deletes-and-retries)"),
         (rule.Prerequisites.HasFlag(RulePrerequisites.Leader), "`leader`"),
         (rule.Prerequisites.HasFlag(RulePrerequisites.Terms), "`term`"),
         (rule.Prerequisites.HasFlag(RulePrerequisites.Applied), "`applied`"),

@@ -25,7 +25,8 @@ public class ConsoleSummaryTests
     {
         var verdict = new Verdict("run", Validity.Unknown, "why") { Facts = [new("interrupted", "yes")] };
 
-        Assert.That(Written(SyntheticRun.Of(operations: 50) with { Verdict = verdict }).TrimEnd(), Does.EndWith("\nUnknown: the run was interrupted."));
+        Assert.That(Written(SyntheticRun.Of(operations: 50) with { Verdict = verdict }).TrimEnd(),
+            Does.EndWith("\nUnknown: the run was interrupted."));
     }
 
     [Test]

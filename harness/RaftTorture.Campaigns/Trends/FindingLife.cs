@@ -63,7 +63,12 @@ public sealed record FindingLife(
     internal static FindingLife Seen(
         FindingLife? before, CampaignFinding finding, Reproducer? test, TrendPoint night, IEnumerable<TrendPoint> earlier)
     {
-        var stage = before is null ? FindingTrend.New : before.Stage == FindingTrend.Gone ? FindingTrend.Back : FindingTrend.Ongoing;
+        var stage = before?.Stage switch
+        {
+            null => FindingTrend.New,
+            FindingTrend.Gone => FindingTrend.Back,
+            _ => FindingTrend.Ongoing,
+        };
         var subject = test?.Subject ?? test?.Method?.Word();
         var good = earlier.LastOrDefault(each => each.Name == night.Name && each.Commit is not null
             && each.PassedTests?.Contains(subject) is true && each.Findings?.Contains(finding) is not true);

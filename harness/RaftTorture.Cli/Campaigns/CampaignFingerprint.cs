@@ -18,7 +18,8 @@ internal static class CampaignFingerprint
     /// <returns>The plan with the id of that build, and its <see cref="CampaignIdentity.Fingerprint"/>.</returns>
     public static async Task<(CampaignPlan Plan, string? Fingerprint)> IdentifyAsync(CampaignPlan plan, CancellationToken interrupt)
     {
-        var (hashes, used, images) = (new List<string?>(), new List<string>(), new List<string>());
+        List<string?> hashes = [];
+        List<string> used = [], images = [];
         var cases = CampaignCase.Of(plan with { Seeds = 1 }).Where(each => each.World != CampaignPlan.SimulatedWorld);
         foreach (var each in cases.DistinctBy(each => (each.World, each.System)))
         {

@@ -55,7 +55,9 @@ public static class ForecastRun
     internal static async Task<MethodReport> RunAsync(TestRun template, int? jobs, CancellationToken interrupt)
     {
         var (watch, limit) = (Stopwatch.StartNew(), TimeSpan.FromSeconds(template.Plan.TimeLimitSeconds));
-        var (trial, hasStarted, calibrated) = ((SteppedTrial?)null, false, (TimeSpan?)null);
+        SteppedTrial? trial = null;
+        TimeSpan? calibrated = null;
+        var hasStarted = false;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
         stop.CancelAfter(limit);
 

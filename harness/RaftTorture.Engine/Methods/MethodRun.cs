@@ -270,7 +270,10 @@ public sealed class MethodRun
             : isComplete ? [new TrialOutcome.Passed()]
             : [];
         var tests = outcomes.Select(outcome => new TestResult(Ledger.WholeMethod, outcome) { Trial = $"case {Case.Number}" });
-        return new(Case.Number, check.Failures.Count > 0 ? Validity.Invalid : isComplete ? Validity.Valid : Validity.Unknown)
+        var validity = check.Failures.Count > 0 ? Validity.Invalid
+            : isComplete ? Validity.Valid
+            : Validity.Unknown;
+        return new(Case.Number, validity)
         {
             Sentence = whyUnusable ?? "",
             IsUnusable = whyUnusable is not null,

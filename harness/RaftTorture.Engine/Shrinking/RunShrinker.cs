@@ -239,7 +239,8 @@ public sealed class RunShrinker(RunRecord failed, ShrinkTrials trials, Action<st
         public override string ToString()
         {
             var length = RepeatSeconds == 0 ? "once" : $"for {RepeatSeconds} s";
-            var (waits, keys) = (WaitFactor < 1 ? ", shorter waits" : "", Keys == 1 ? ", one key" : "");
+            var waits = WaitFactor < 1 ? ", shorter waits" : "";
+            var keys = Keys == 1 ? ", one key" : "";
             return $"{English.Count(Faults.Length, "fault")} {length}{waits}, {Clients} clients{keys}";
         }
     }

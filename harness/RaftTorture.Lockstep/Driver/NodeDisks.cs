@@ -32,7 +32,9 @@ internal sealed class NodeDisks(Conductor c)
     /// <param name="connected">The nodes whose traffic is delivered, including this one.</param>
     public void OutlastTimeouts(Member node, Member[] connected, Func<bool> until)
     {
-        var (electionNs, ns, hasReplied) = (c.Profile.ElectionNs, 0L, true);
+        var electionNs = c.Profile.ElectionNs;
+        var ns = 0L;
+        var hasReplied = true;
         var leader = Array.Find(connected, each => each != node && each.Leads);
         c.Awaited = $"the timeouts of {node} to pass";
         while (ns < Math.Max(LongStallNs, 30 * electionNs) && !node.HasDiskFailed && !until())

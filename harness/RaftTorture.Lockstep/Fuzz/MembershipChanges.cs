@@ -142,7 +142,9 @@ internal sealed class MembershipChanges(Conductor c)
         var node = addition.Node;
         if (leader.Applied is { } applied)
             return () => node.Applied >= applied;
-        var (lastBytes, quietSinceNs, hasHeard) = (Received(), NowNs, false);
+        var lastBytes = Received();
+        var quietSinceNs = NowNs;
+        var hasHeard = false;
         return () =>
         {
             var newBytes = Received() - lastBytes;

@@ -149,7 +149,9 @@ internal sealed class RuleTally(Rule rule)
 
     public void Begin(TrialChoice choice)
     {
-        var attempts = choice.IsBaseline ? _suspicion! : choice.IsWeaker ? _suspicion!.Weaker : VariantOf(choice.Number);
+        var attempts = choice.IsBaseline ? _suspicion!
+            : choice.IsWeaker ? _suspicion!.Weaker
+            : VariantOf(choice.Number);
         attempts.Attempts++;
         attempts.Running++;
         VariantOf(choice.Number).IsWithdrawn &= !choice.IsConfirmation;

@@ -33,7 +33,8 @@ public sealed class ValidationNews(ValidationSummary outcome, Trend trend, Comma
             var plan = outcome.Plan;
             var version = outcome.Cases.Select(each => each.Result?.SystemVersion).FirstOrDefault(each => !string.IsNullOrEmpty(each))
                 ?? (plan.Build is null ? null : $"build {plan.Build}");
-            return plan.Systems[0] + (plan.Commit is { } commit ? $" at {Short(commit)}" : "") + (version is null ? "" : $" ({version})");
+            var system = plan.Commit is { } commit ? $"{plan.Systems[0]} at {Short(commit)}" : plan.Systems[0];
+            return version is null ? system : $"{system} ({version})";
         }
     }
 

@@ -37,9 +37,9 @@ public static partial class ViolationLines
 
     private static TraceWorld Response(HistoryEvent answer, bool isWrong)
     {
-        var isOk = answer.Type == EventType.Ok;
-        var text = !isOk ? "failed" : answer.F == "read" ? answer.Value.Shown() : "done";
-        return Request(isWrong ? "AnsweredWrongly" : isOk ? "Answered" : "Refused", answer.Node, text);
+        var result = answer.F == "read" ? answer.Value.Shown() : "done";
+        var (name, text) = answer.Type == EventType.Ok ? ("Answered", result) : ("Refused", "failed");
+        return Request(isWrong ? "AnsweredWrongly" : name, answer.Node, text);
     }
 
     private static string Question(CoreRow row, Violation violation)

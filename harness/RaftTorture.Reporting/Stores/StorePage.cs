@@ -78,8 +78,12 @@ public static class StorePage
 
         """);
 
-    internal static string Seeds(StoreEntry run) =>
-        run.Seed is not null ? $"seed {run.Seed}" : run.FirstSeed is { } first ? $"campaign from seed {first}" : "campaign";
+    internal static string Seeds(StoreEntry run) => run switch
+    {
+        { Seed: { } seed } => $"seed {seed}",
+        { FirstSeed: { } first } => $"campaign from seed {first}",
+        _ => "campaign",
+    };
 
     /// <summary>Directories in the store are named after their time, unless the user named them.</summary>
     internal static string Time(StoreEntry run) =>

@@ -54,8 +54,10 @@ internal static class PolynomialMutations
         new("counter", "EqualAdditions", "Seen(operation) == _state)\n            Place", "true)\n            Place"),
         new("counter bounds", "CounterDecision", "seen.Content < least || ", ""),
         new("counter bounds", "CounterDecision", " || seen.Content > most", ""),
-        new("counter bounds", "CounterDecision", "initial + endedBefore[operation].Up + invoked.Down", "initial + endedBefore[operation].Up"),
-        new("counter bounds", "CounterDecision", "initial + endedBefore[operation].Down + invoked.Up", "initial + endedBefore[operation].Down + ended.Up"),
+        new("counter bounds", "CounterDecision",
+            "initial + endedBefore[operation].Up + invoked.Down", "initial + endedBefore[operation].Up"),
+        new("counter bounds", "CounterDecision",
+            "initial + endedBefore[operation].Down + invoked.Up", "initial + endedBefore[operation].Down + ended.Up"),
 
         new("counter, different amounts", "DividedAdditions", "return counter.Seen[operation] >= _count;", "return counter.Seen[operation] > _count;"),
         new("counter, different amounts", "DividedAdditions", "counter.Seen[operation] - _ended", "0"),

@@ -72,8 +72,10 @@ public sealed class NemesisTests
     [Test]
     public void Kills_hit_from_one_node_to_all_and_pauses_at_most_a_majority()
     {
-        var kills = Draw(NodeFaults.Kill(NodeTargets.Choices), ClusterView.Nothing).Cast<Fault.Kill>().Select(fault => fault.Nodes.Length).Distinct();
-        var pauses = Draw(NodeFaults.Pause(NodeFaults.PauseTargets), ClusterView.Nothing).Cast<Fault.Pause>().Select(fault => fault.Nodes.Length).Distinct();
+        var kills = Draw(NodeFaults.Kill(NodeTargets.Choices), ClusterView.Nothing)
+            .Cast<Fault.Kill>().Select(fault => fault.Nodes.Length).Distinct();
+        var pauses = Draw(NodeFaults.Pause(NodeFaults.PauseTargets), ClusterView.Nothing)
+            .Cast<Fault.Pause>().Select(fault => fault.Nodes.Length).Distinct();
 
         Assert.That(kills, Is.EquivalentTo(new[] { 1, 2, 3, 5 }));
         Assert.That(pauses, Is.EquivalentTo(new[] { 1, 2, 3 }));

@@ -112,7 +112,8 @@ public sealed class CpuInjectorTests
     public async Task The_probe_finds_that_CPU_faults_are_available()
     {
         await using var kernel = new OwnKernel();
-        Assert.That(await kernel.AskAsync(new TryStopping(), CancellationToken.None), Is.EqualTo(new Ability(true, "SIGSTOP and SIGCONT, ten times a second")));
+        Assert.That(await kernel.AskAsync(new TryStopping(), CancellationToken.None),
+            Is.EqualTo(new Ability(true, "SIGSTOP and SIGCONT, ten times a second")));
     }
 
     private static CpuInjector Injector(IKernel kernel, LoneNode node) => new(kernel, node.Alone, node, node);

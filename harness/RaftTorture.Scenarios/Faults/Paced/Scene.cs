@@ -138,7 +138,9 @@ internal sealed partial class Scene(Plan plan, PacedLoad load, ClusterTraits tra
 
         // A paused leader may also get cut off. That election is still measured, so that a split vote in the first one does not set the
         // pace of the whole run.
-        _deposedNs = isRemoval && _deposedNs is not null ? _deposedNs : deposes ? NowNs : null;
+        var isSameElection = isRemoval && _deposedNs is not null;
+        if (!isSameElection)
+            _deposedNs = deposes ? NowNs : null;
         return new FaultCause(_situation);
     }
 
