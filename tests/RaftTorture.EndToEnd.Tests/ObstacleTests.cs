@@ -80,7 +80,8 @@ public class ObstacleTests : SweepFixture
     [Test, Slow]
     public async Task Target_check_notes_log_patterns_for_nodes_that_log_nothing()
     {
-        var system = TinyRaft(("PATIENCE = 2.0", "PATIENCE = 2.0\nprint = lambda *words, **options: None"));
+        // Standard error too, because Python's server prints a traceback there if a peer is killed a moment before it.
+        var system = TinyRaft(("PATIENCE = 2.0", "PATIENCE = 2.0\nimport sys\nsys.stdout = sys.stderr = open(os.devnull, 'w')"));
         File.AppendAllText(system, "\nlog-patterns: {fail: [BUG]}\n");
 
         Assert.That(await CheckAsync(system), Does.Contain("note   no node logged anything"));
