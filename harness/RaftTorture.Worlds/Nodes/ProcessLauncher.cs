@@ -31,6 +31,9 @@ internal sealed class ProcessLauncher : IDisposable
     {
         var start = ExternalProgram.StartInfo(command);
         start.WorkingDirectory = directory ?? "";
+
+        // The node gets only its standard streams. A file that the harness's caller keeps open would look like the node's own data.
+        start.InheritedHandles = [];
         foreach (var (name, value) in environment)
             start.Environment[name] = value;
         try
