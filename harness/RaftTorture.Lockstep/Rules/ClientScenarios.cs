@@ -189,6 +189,18 @@ internal static class ClientScenarios
     }
 
     /// <summary>
+    /// Whether a message may be a retry of a request. A smaller one may be a keepalive, and a larger one on another connection a health
+    /// probe, as in etcd. On the request's own connection, other messages may accompany the retry.
+    /// </summary>
+    public static bool MayRepeat(Burst message, (int Connection, int Bytes) request)
+    {
+        const double maxGrowth = 1.1; // Counters and timestamps may gain digits.
+        if (message.Bytes < request.Bytes)
+            return false;
+        return message.Connection == request.Connection || message.Bytes <= maxGrowth * request.Bytes;
+    }
+
+    /// <summary>
     /// A follower retries a read that the leader has confirmed with it, and the other follower's reply to that round is delayed. Both reach
     /// the deposed leader after a new read. If the retry has the id of its first attempt, the old reply confirms both reads.
     /// </summary>
@@ -198,7 +210,7 @@ internal static class ClientScenarios
         var first = c.Clients.Read(voter, UnreadKey);
         var isForwarded = first.IsOpen && c.Drive(voter, [], () => HasMessage(voter, old), elections: 0.1);
         RequirePrerequisite(isForwarded, FollowerReads);
-        var requestBytes = c.Network.Waiting([voter], [old]).Max(burst => burst.Bytes);
+        var request = c.Network.Waiting([voter], [old]).Select(burst => (burst.Connection, burst.Bytes)).MaxBy(each => each.Bytes);
         c.Network.Release(c.Network.Waiting([voter], [old]));
         Require(c.Drive(old, [], () => HasMessage(old, voter) && HasMessage(old, successor)), $"{old} did not contact its followers");
         c.Network.Release(c.Network.Waiting([old], [successor, voter]));
@@ -207,9 +219,9 @@ internal static class ClientScenarios
         c.AddToTimeline($"{voter} receives a read, and {old} confirms it with {voter}. The reply of {successor} is delayed, "
             + $"and {voter} does not hear the result.");
 
-        // A smaller message may be a keepalive, and one after the election timeout would be a RequestVote.
+        // A message after the election timeout would be a RequestVote.
         var term = voter.Term;
-        var hasRetried = c.Drive(voter, [], () => c.Network.Waiting([voter], [old]).Any(burst => burst.Bytes >= requestBytes), 0.8);
+        var hasRetried = c.Drive(voter, [], () => c.Network.Waiting([voter], [old]).Any(burst => MayRepeat(burst, request)), 0.8);
         RequirePrerequisite(hasRetried && voter.Term == term, "a follower that retries a read before its election timeout");
         var retry = c.Network.Park(voter, old);
         c.AddToTimeline($"{voter} sends another message to {old}, which is delayed too.");
