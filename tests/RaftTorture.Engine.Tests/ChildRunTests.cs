@@ -9,6 +9,8 @@ public sealed class ChildRunTests
     [TestCase(254, ExitCode.BadArguments, "the reason")]
     [TestCase(255, ExitCode.InternalError, "the run ended with exit code 255: the reason")]
     [TestCase(137, ExitCode.InternalError, "the run ended with exit code 137: the reason")]
+    [TestCase(130, ExitCode.Unknown, "the run ended with exit code 130: the reason")]
+    [TestCase(143, ExitCode.Unknown, "the run ended with exit code 143: the reason")]
     [TestCase(0, ExitCode.Valid, "the run ended with exit code 0: the reason")]
     public async Task A_child_process_that_leaves_no_record_is_reported_with_its_exit_code_and_error(int exit, int code, string problem)
     {

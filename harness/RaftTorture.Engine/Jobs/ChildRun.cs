@@ -13,12 +13,21 @@ public sealed partial record ChildRun(string Errors, double Seconds)
 {
     private const string Setpriv = "/usr/bin/setpriv";
 
+    private const int EndedBySigint = 128 + 2, EndedBySigterm = 128 + 15;
+
     /// <summary>What it has recorded; null if it ended without a verdict, for example because it was killed.</summary>
     public RunRecord? Record { get; private init; }
 
-    /// <summary>One of <see cref="Engine.ExitCode"/>. A process that was killed, or has crashed, had an internal error.</summary>
-    public int ExitCode =>
-        ProcessExitCode is >= 0 and <= Engine.ExitCode.Unknown || IsRefused ? ProcessExitCode : Engine.ExitCode.InternalError;
+    /// <summary>
+    /// One of <see cref="Engine.ExitCode"/>. A process that was killed, or has crashed, had an internal error. One that was interrupted
+    /// before it could handle the signal is unknown, as it would have been a moment later.
+    /// </summary>
+    public int ExitCode => ProcessExitCode switch
+    {
+        (>= 0 and <= Engine.ExitCode.Unknown) or Engine.ExitCode.BadArguments => ProcessExitCode,
+        EndedBySigint or EndedBySigterm when Record is null => Engine.ExitCode.Unknown,
+        _ => Engine.ExitCode.InternalError,
+    };
 
     /// <summary>Whether its plan or its flags were refused. Another attempt would be refused too.</summary>
     public bool IsRefused => ProcessExitCode == Engine.ExitCode.BadArguments;
