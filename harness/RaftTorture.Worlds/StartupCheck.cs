@@ -97,8 +97,13 @@ internal sealed class StartupCheck(ISystem system, IReadOnlyList<WorldNode> node
                 + "or allow more time with 'ready: {within: SECONDS}'");
         }
 
-        async Task<bool> HasAllAsync() => (await ClusterStatus.TakeAsync(nodes, cancellationToken)).Leader is not { } leader
-            || !ClusterStatus.ListsMembers(leader) || leader.Voters.Count >= voters;
+        async Task<bool> HasAllAsync()
+        {
+            var status = await ClusterStatus.TakeAsync(nodes, cancellationToken);
+            if (status.Leader is not { } leader)
+                return !status.HasAnswers; // Nodes that only log their role give no answer.
+            return !ClusterStatus.ListsMembers(leader) || leader.Voters.Count >= voters;
+        }
     }
 
     /// <summary>

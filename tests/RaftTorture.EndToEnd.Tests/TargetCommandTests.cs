@@ -98,12 +98,21 @@ public sealed class TargetCommandTests
     }
 
     [FullTier]
-    [TestCase(2, true)]
-    [TestCase(3, false)]
-    public async Task A_cluster_has_started_only_when_its_leader_lists_as_many_voters_as_the_target_file_says(int voters, bool starts)
+    [TestCase(2, false, true)]
+    [TestCase(3, false, false)]
+    [TestCase(3, true, false)]
+    public async Task A_cluster_has_started_only_when_its_leader_lists_as_many_voters_as_the_target_file_says(
+        int voters, bool stepsDownAtFirstRead, bool starts)
     {
         Need.Program("python3");
-        File.WriteAllText(Path.Combine(_folder.FullName, "store.py"), StoreInOneFile.Replace("\"2\", \"3\"", "\"3\""));
+        var store = StoreInOneFile.Replace("\"2\", \"3\"", "\"3\"");
+        if (stepsDownAtFirstRead)
+        {
+            store = store.Replace("""["R", key]:""", """["R", key]: os.makedirs(f"{shared}/read", exist_ok=True);""")
+                .Replace("own == '1'", "own == '1' and not os.path.exists(shared + '/read')");
+        }
+
+        File.WriteAllText(Path.Combine(_folder.FullName, "store.py"), store);
         var file = Path.Combine(_folder.FullName, "store.yaml");
         File.WriteAllText(file, $$"""
             command: [python3, "{here}/store.py", "{shared}", "{id}", "{ip}"]

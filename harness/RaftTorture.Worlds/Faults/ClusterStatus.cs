@@ -17,6 +17,8 @@ internal sealed class ClusterStatus(IReadOnlyList<NodeStatusDto> answers)
     /// </summary>
     public NodeStatusDto? Leader { get; } = answers.Where(answer => answer.Role == "leader").MaxBy(answer => answer.Term);
 
+    public bool HasAnswers => answers.Count > 0;
+
     public long HighestCommit => answers.Select(answer => answer.Commit).DefaultIfEmpty().Max();
 
     /// <summary>The follower that answers and has applied most; null if there is none.</summary>
