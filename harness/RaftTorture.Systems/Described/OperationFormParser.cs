@@ -209,11 +209,11 @@ internal sealed class OperationFormParser(TemplateParser words, TargetFile targe
             AnsweredBy = Where(fields, "answered-by"),
         };
         words.RejectMisspelled(fields, ["request", "body"], own);
-        if (f == Functions.Write && !form.Uses("value"))
-            Warnings.Add(fields.Refusal("write never sends its value, so no read can return it: put {value} into its 'body'").Message);
         ValidateRules(f, form, fields, answers);
         if (form.Grpc is not null && f != Functions.Read)
             RejectGuessedOutcomes(form, answers);
+        if (f == Functions.Write && !form.Uses("value"))
+            throw fields.Refusal("write never sends its value, so no read can return it: put {value} into its 'body'");
         return form;
     }
 

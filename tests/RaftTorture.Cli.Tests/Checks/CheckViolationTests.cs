@@ -78,7 +78,7 @@ public sealed class CheckViolationTests
               answers:
                 - {status: 200, then: ok}
             write:
-              request: PUT /{key}
+              request: PUT /{key}/{value}
               answers:
                 - {status: 200, then: ok}
                 - status: 503

@@ -85,7 +85,7 @@ public sealed class AnswerDecodingTests
         command: raft
         ports: {client: 80}
         read: {request: "GET /{key}", answers: [{status: 200, then: ok, value: {{location}} }]}
-        write: {request: "PUT /{key}", answers: [{status: 200, then: ok}]}
+        write: {request: "PUT /{key}", body: "{value}", answers: [{status: 200, then: ok}]}
         {{more}}
         """,
         "target.yaml");

@@ -41,6 +41,6 @@ public sealed class CommittedLogFormTests
         ports: {client: 80}
         log: {{{form}}}
         read: {request: "GET /{key}", answers: [{status: 200, then: ok}]}
-        write: {request: "PUT /{key}", answers: [{status: 200, then: ok}]}
+        write: {request: "PUT /{key}", body: "{value}", answers: [{status: 200, then: ok}]}
         """, "target.yaml").Log!;
 }

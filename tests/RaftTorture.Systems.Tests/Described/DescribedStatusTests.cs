@@ -160,7 +160,7 @@ public sealed class DescribedStatusTests
             command: raft
             ports: {client: {{((IPEndPoint)_listener.LocalEndpoint).Port}}}
             read: {request: "GET /{key}", answers: [{status: 200, then: ok}]}
-            write: {request: "PUT /{key}", answers: [{status: 200, then: ok}, {status: 421, then: redirect, value: body}]}
+            write: {request: "PUT /{key}", body: "{value}", answers: [{status: 200, then: ok}, {status: 421, then: redirect, value: body}]}
             {{more}}
             """,
             "target.yaml"),

@@ -16,7 +16,7 @@ public sealed class DescribedSystemTests
         command: raft
         ports: {client: 80}
         read: {request: "GET /{key}", answers: [{status: 200, then: ok}]}
-        write: {request: "PUT /{key}", answers: [{status: 200, then: ok}]}
+        write: {request: "PUT /{key}", body: "{value}", answers: [{status: 200, then: ok}]}
 
         """;
 
@@ -32,7 +32,7 @@ public sealed class DescribedSystemTests
             ports: {client: {{follower.Address.Port}}}
             leader: {path: /status, when: {json: /role, is: leader}, applied: /applied}
             read: {request: "GET /{key}", answers: [{status: 200, then: ok}]}
-            write: {request: "PUT /{key}", answers: [{status: 200, then: ok}]}
+            write: {request: "PUT /{key}", body: "{value}", answers: [{status: 200, then: ok}]}
             """,
             "target.yaml");
         using var system = new DescribedSystem(target, []);

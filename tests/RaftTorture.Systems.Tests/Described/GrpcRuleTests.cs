@@ -70,8 +70,8 @@ public sealed class GrpcRuleTests
             command: raft
             ports: {client: 1}
             proto: kv.proto
-            read: &call {grpc: KV/Call, answers: [{json: {{rule}}, then: ok}]}
-            write: *call
+            read: {grpc: KV/Call, answers: &rules [{json: {{rule}}, then: ok}]}
+            write: {grpc: KV/Call, headers: {value: "{value}"}, answers: *rules}
             """;
         var target = TargetYaml.Parse(yaml, Path.Combine(directory.Path, "kv.yaml"));
         var type = target.Proto!.Link().FindUnaryMethod("KV", "Call").OutputType;

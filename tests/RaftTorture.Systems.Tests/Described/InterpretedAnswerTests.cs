@@ -25,6 +25,7 @@ public sealed class InterpretedAnswerTests
             - {status: 200, then: ok}
         write:
           request: PUT /{key}
+          body: "{value}"
           answers:
             - {status: [500, 503], matches: not leader, then: fail}
             - {status: 307, then: redirect}

@@ -11,7 +11,7 @@ public sealed class OptionPlaceholderTests
         command: ["raft", "--sync={option:sync=later|always}", "--also={option:sync=later|always}"]
         ports: {client: 80}
         read: {request: GET /, answers: [{status: 200, then: ok}]}
-        write: {request: PUT /, answers: [{status: 200, then: ok}]}
+        write: {request: PUT /, body: "{value}", answers: [{status: 200, then: ok}]}
         """;
 
     [Test]

@@ -20,7 +20,7 @@ public sealed class VersionPlaceholderTests
             command: ["raft-{version:1.4}"]
             ports: {client: 80}
             read: {request: GET /, answers: [{status: 200, then: ok}]}
-            write: {request: PUT /, answers: [{status: 200, then: ok}]}
+            write: {request: PUT /, body: "{value}", answers: [{status: 200, then: ok}]}
             """);
     }
 

@@ -82,15 +82,14 @@ public sealed class WorkloadOperationTests
         TargetYaml.Parse($"{Start}{Write}read: {{request: GET /, answers: {answers}}}", "t.yaml").Warnings.Single(),
         Does.StartWith($"t.yaml, {message}"));
 
-    [TestCase("request: PUT /", 1)]
-    [TestCase("request: 'PUT /{value}'", 0)]
-    [TestCase("request: PUT /, body: '{value.json}'", 0)]
-    public void A_write_that_does_not_send_its_value_gets_a_warning(string request, int warnings)
-    {
-        var target = TargetYaml.Parse($"{Start}write: {{{request}, {Ok}}}\nread: {{request: GET /, {Ok}}}", "t.yaml");
-
-        Assert.That(target.Warnings, Has.Length.EqualTo(warnings));
-    }
+    [TestCase("request: PUT /", true)]
+    [TestCase("request: PUT /, body: '{key}'", true)]
+    [TestCase("request: 'PUT /{value}'", false)]
+    [TestCase("request: PUT /, headers: {Value: '{value}'}", false)]
+    [TestCase("request: PUT /, body: '{value.json}'", false)]
+    public void A_write_that_does_not_send_its_value_is_refused(string request, bool isRefused) => Assert.That(
+        () => TargetYaml.Parse($"{Start}write: {{{request}, {Ok}}}\nread: {{request: GET /, {Ok}}}", "t.yaml"),
+        isRefused ? Throws.TypeOf<PlanException>().With.Message.StartsWith("t.yaml, line 3:") : Throws.Nothing);
 
     [TestCase("echo working; echo valid: all is well", Validity.Valid, "all is well")]
     [TestCase("echo INVALID 3 lost; exit 1", Validity.Invalid, "3 lost")]
