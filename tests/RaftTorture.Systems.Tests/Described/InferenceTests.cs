@@ -34,7 +34,8 @@ public sealed class InferenceTests
     public void Proposed_gRPC_rules_do_not_take_a_refusal_for_an_absent_key([Values] bool refusesWithOk)
     {
         const string start = "command: raft\nports: {client: 80}\n";
-        var target = TargetYaml.Parse(start + "read: {grpc: KV/Get}\nwrite: {grpc: KV/Put, body: '{value.json}'}", "short.yaml", mayBeIncomplete: true);
+        const string calls = "read: {grpc: KV/Get}\nwrite: {grpc: KV/Put, body: '{value.json}'}";
+        var target = TargetYaml.Parse(start + calls, "short.yaml", mayBeIncomplete: true);
         var (status, refusal) = refusesWithOk ? (0, """{"found":false,"value":"","not_leader":true}""") : (9, "not the leader");
         Exchange[] seen =
         [
