@@ -85,7 +85,7 @@ internal sealed class StartupCheck(ISystem system, IReadOnlyList<WorldNode> node
 
     /// <summary>
     /// Waits until a system that picks its own voters has promoted them all. A fault before that could leave no majority, and the outage
-    /// would be blamed on the system. Without a status that lists members, it does not wait.
+    /// would be blamed on the system. If the status lists no members, it waits only for a leader.
     /// </summary>
     public async Task AwaitVotersAsync(CancellationToken cancellationToken)
     {
