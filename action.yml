@@ -8,8 +8,11 @@ inputs:
     description: A target file, or a shipped system, for `raft-torture validate`. Its trend is kept from one job to the next.
     default: ""
   budget:
-    description: The time limit for validating `system`, in minutes.
-    default: "10"
+    description: A hard time limit for validating `system`, in minutes. Without one, the suite runs to its end, and the search until minute 10.
+    default: ""
+  quick:
+    description: With `system`, true to run only the suite.
+    default: "false"
   arguments:
     description: "With `system`, further flags of `validate`. Otherwise any command, such as `campaign plan.yaml`; `run` if empty."
     default: ""
@@ -96,6 +99,7 @@ runs:
       env:
         SYSTEM: ${{ inputs.system }}
         BUDGET: ${{ inputs.budget }}
+        QUICK: ${{ inputs.quick }}
         BASELINE: ${{ inputs.baseline }}
         SHARD: ${{ inputs.shard }}
         TREND: ${{ steps.trend.outputs.path }}

@@ -41,7 +41,7 @@ public sealed record CampaignCase(int Number, string World, string System, strin
     /// <summary>The name of the operation that a case of the method <c>operations</c> tests; otherwise null.</summary>
     public string? Operation { get; init; }
 
-    /// <summary>The time that the schedule of a validation gives the case when it starts; null before that.</summary>
+    /// <summary>The time limit of a real-time test, or how long the search may begin episodes; null for any other case.</summary>
     public int? TimeLimitSeconds { get; init; }
 
     /// <summary>How much of the validation's budget was used when the case started; null before that.</summary>
@@ -63,13 +63,13 @@ public sealed record CampaignCase(int Number, string World, string System, strin
     /// <summary>The rules that a further case of <c>rules</c> tests, because they are still undecided; null for all rules.</summary>
     public IReadOnlyList<string>? Rules { get; init; }
 
-    /// <summary>The episodes, rules or real-time situations that earlier cases and validations have tried. They come last.</summary>
+    /// <summary>The episodes or real-time situations that earlier cases and validations have tried. They come last.</summary>
     public IReadOnlyList<string> Tried { get; init; } = [];
 
     /// <summary>For a case of <c>rules</c>: the tests that passed earlier in this validation, and need not run again.</summary>
     public IReadOnlyList<TestResult> Passed { get; init; } = [];
 
-    /// <summary>The ids of expected or explained findings, with which the replays of <c>fuzz</c> compare their failures.</summary>
+    /// <summary>The ids of expected or explained findings, with which <c>fuzz</c> compares its failures.</summary>
     public IReadOnlyList<string> Explained { get; init; } = [];
 
     /// <summary>For a case of <c>fuzz</c> with a baseline: the failures and replays of both builds so far.</summary>
@@ -138,7 +138,7 @@ public sealed record CampaignCase(int Number, string World, string System, strin
         TimeLimitSeconds = TimeLimitSeconds,
     };
 
-    /// <summary>Leaves out what the schedule has derived from earlier results, which would fill the journal.</summary>
+    /// <summary>Leaves out what the suite has derived from earlier results, which would fill the journal.</summary>
     internal CampaignCase WithoutHints() => this with { Memory = null, Tried = [], Passed = [], Explained = [], Compared = [] };
 
     /// <summary>The flags of <c>run</c> for its world, seed, workload and nemesis.</summary>

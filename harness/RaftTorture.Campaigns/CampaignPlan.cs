@@ -58,7 +58,7 @@ public sealed record CampaignPlan
     [JsonInclude]
     internal IReadOnlyList<Reproducer>? Known { get; init; }
 
-    /// <summary>The failures and replays that earlier campaigns have recorded for this build and its baseline; null for none.</summary>
+    /// <summary>The failures that earlier campaigns have recorded for this build and its baseline; null for none.</summary>
     [JsonInclude]
     internal IReadOnlyList<TestResult>? Earlier { get; init; }
 
@@ -70,7 +70,7 @@ public sealed record CampaignPlan
     [JsonInclude]
     internal IReadOnlyDictionary<string, IReadOnlyDictionary<string, int>>? ClassAges { get; init; }
 
-    /// <summary>The id of the tested build, which each of its results carries.</summary>
+    /// <summary>The fingerprint of the tested build, which each of its results carries.</summary>
     [JsonInclude]
     internal string? Build { get; init; }
 
@@ -102,6 +102,22 @@ public sealed record CampaignPlan
     [JsonInclude]
     internal bool IsRetest { get; init; }
 
+    /// <summary>Whether a validation has no hard limit, so that <see cref="BudgetMinutes"/> only ends its search.</summary>
+    [JsonInclude]
+    internal bool RunsToEnd { get; init; }
+
+    /// <summary>Whether a validation has no search.</summary>
+    [JsonInclude]
+    internal bool IsQuick { get; init; }
+
+    /// <summary>Whether the trend has a later commit, as during a bisection. A finding that this commit lacks is not fixed then.</summary>
+    [JsonInclude]
+    internal bool IsBeforeTrend { get; init; }
+
+    /// <summary>The expected ids of real-time findings that were fixed in an earlier validation; null for none.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<string>? Lapsed { get; init; }
+
     /// <summary>The workloads and faults that a validation's real-time tests use besides the default; null for none.</summary>
     [JsonInclude]
     internal IReadOnlyList<RunLoad>? Loads { get; init; }
@@ -128,6 +144,10 @@ public sealed record CampaignPlan
     /// <summary>Whether its flags set the nodes, so that the cluster size does not vary with the seed.</summary>
     internal bool SetsNodes =>
         RunFlags.Any(flag => flag.Split('=')[0] is "--node-count" or "--nodes" or "--nodes-file" or "--node" or "-n" or "--plan");
+
+    /// <summary>The flags of a validation that configure the nodes.</summary>
+    internal IEnumerable<string> Options =>
+        RunFlags.Where(flag => Methods is not null && flag.Split('=')[0] is "--node-arg" or "--system-option" or "--snapshot-threshold");
 
     /// <summary>Whether the user has chosen the first seed, so that it does not continue a trend.</summary>
     internal bool NamesFirstSeed => _firstSeed is not null;
@@ -163,8 +183,12 @@ public sealed record CampaignPlan
         Reruns = Reruns,
         RunFlags = RunFlags,
         IsRetest = IsRetest,
+        IsQuick = IsQuick,
         Baseline = Baseline is null ? null : new(Baseline.Version, null),
     };
+
+    /// <summary>The options with which a finding was found, and which this plan lacks. Its replays then show no fix.</summary>
+    internal IEnumerable<string> MissingOptions(Reproducer known) => (known.Options ?? []).Except(Options);
 
     public bool IsControl(string system) => Controls.Contains(system);
 
@@ -198,5 +222,5 @@ public sealed record CampaignPlan
 
 /// <summary>An older build with which a validation compares its failures.</summary>
 /// <param name="Version">As after the <c>@</c> of a system: a version, an image tag or a path.</param>
-/// <param name="Fingerprint">The id of that build, because a path may hold another one tomorrow.</param>
+/// <param name="Fingerprint">Names that build in results, because a path may hold another one tomorrow.</param>
 public sealed record Baseline(string Version, string? Fingerprint);

@@ -15,6 +15,38 @@ public sealed record CampaignResults(
         [.. parts.SelectMany(part => part.Reruns)],
         [.. parts.SelectMany(part => part.Stories)]);
 
+    /// <summary>
+    /// Keeps only the failures, their comparisons and the search's coverage of the cases before a validation was resumed. Its suite must
+    /// pass again, because the privileges or the machine may have changed.
+    /// </summary>
+    /// <param name="first">The number of the first case since.</param>
+    public CampaignResults ResumedAt(int first)
+    {
+        var failed = Results.SelectMany(line => line.Tests).Where(test => test.Failure is not null).Select(test => test.Test).ToHashSet();
+        return this with { Results = [.. Results.Select(line => line.Case < first && !line.HasOnlyBegun ? Reduce(line) : line)] };
+
+        CaseResult Reduce(CaseResult line) => line with
+        {
+            IsInterrupted = true,
+            IsHarnessFailure = false,
+            IsLeftOut = false,
+            Lacks = [],
+            Forecast = null,
+            Subjects = [.. line.Subjects.Where(_ => line.Ran!.IsSearch).Select(each => each.OnlyCoverage())],
+            Tests = [.. line.Tests.Select(test => ReduceTest(test, line.Ran!)).OfType<TestResult>()],
+        };
+
+        TestResult? ReduceTest(TestResult test, CampaignCase each) => test.Outcome switch
+        {
+            _ when test.IsReplay => failed.Contains(test.Test) ? test : null,
+            TrialOutcome.Failed failure => test with { Outcome = failure with { DecidesSubject = false } },
+            _ when each is not { Method: Method.Fuzz or Method.Run, Known: null } => null,
+            TrialOutcome.Passed => test with { Outcome = new TrialOutcome.Passed(CountsForSubject: false) },
+            TrialOutcome.Inconclusive => test,
+            _ => null,
+        };
+    }
+
     /// <summary>The result of each case, by its number.</summary>
     internal IReadOnlyDictionary<int, CaseResult> Verdicts() => Results.GroupBy(result => result.Case)
         .ToDictionary(same => same.Key, same => same.MaxBy(result => (!result.HasOnlyBegun, result.Validity))!);
@@ -54,7 +86,7 @@ public sealed record CaseResult(int Case, Validity Validity)
     /// <summary>The run's directory, relative to the campaign's; null if the seed alone repeats the run.</summary>
     public string? Directory { get; init; }
 
-    /// <summary>The case of a validation, whose schedule depends on the results so far; null in any other campaign.</summary>
+    /// <summary>The case of a validation, which depends on the results before it; null in any other campaign.</summary>
     public CampaignCase? Ran { get; init; }
 
     /// <summary>Whether the line only says that the case has begun. A later line has its result.</summary>
@@ -69,7 +101,7 @@ public sealed record CaseResult(int Case, Validity Validity)
     /// <summary>How much of the budget was used when the case ended. A resumed validation continues from there.</summary>
     public double SpentSeconds { get; init; }
 
-    /// <summary>Whether an interruption has ended the case early, so that a resumed validation must continue its work.</summary>
+    /// <summary>Whether an interruption or the time limit has ended the case early.</summary>
     public bool IsInterrupted { get; init; }
 
     /// <summary>Whether its method cannot run here, or not with this system. The sentence says why.</summary>
@@ -98,6 +130,12 @@ public sealed record CaseResult(int Case, Validity Validity)
 
     /// <summary>The cluster size of a real-time test.</summary>
     public int? Nodes { get; init; }
+
+    /// <summary>The hash of each file that the nodes read for the first time in this case, by its path; null for none.</summary>
+    public IReadOnlyDictionary<string, string>? LateFiles { get; init; }
+
+    /// <summary>A file of either build that had changed when the case ended; null for none.</summary>
+    public string? ChangedFile { get; init; }
 
     internal IEnumerable<Occurrence> Occurrences => Tests.Select(test => test.Evidence).OfType<Occurrence>();
 

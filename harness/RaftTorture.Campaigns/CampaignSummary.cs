@@ -117,14 +117,19 @@ public record CampaignSummary
     /// <summary>Returns the test that shows a finding best, with how often it has failed so far.</summary>
     public Reproducer ReproducerOf(Finding finding)
     {
-        var had = Cases.FirstOrDefault(each => each.Case.Number == finding.Case.Number).Result?.Conditions?.Had;
+        var results = Cases.Select(each => each.Result).OfType<CaseResult>().ToList();
+        var had = results.Find(line => line.Case == finding.Case.Number)?.Conditions?.Had;
+        var late = results.SelectMany(line => line.LateFiles?.AsEnumerable() ?? []).DistinctBy(file => file.Key).ToDictionary();
         var test = finding.Example.Reproducer ?? finding.Case.ToReproducer(finding.Id) with { Needs = had };
         test = test with
         {
             Id = finding.Id,
             World = finding.Case.World,
             System = finding.Case.System,
-            FailedOn = Plan.Build,
+            FailedOn = results.Any(line => line.Case == finding.Case.Number && line.ChangedFile is not null) ? null : Plan.Build,
+            FailedWith = late.Count > 0 ? late : null,
+            Options = Plan.Options.Any() ? [.. Plan.Options] : null,
+            IsBlamed = finding.Baseline is null or { Status: BaselineStatus.Regression },
             IsSaved = false,
             WantedPasses = 1,
         };

@@ -47,7 +47,7 @@ internal sealed class FaultClasses(
     IReadOnlyDictionary<string, IReadOnlyDictionary<string, int>> remembered, IReadOnlyList<SubjectStatus> activities)
 {
     private readonly Dictionary<string, SubjectStatus> _items = activities.ToDictionary(item => item.Name);
-    private readonly bool _isFinished = !activities.Any(item => item.LackedTime);
+    private readonly bool _isFinished = !activities.Any(item => item.HasClassesLeft);
 
     public ClassCoverage Total => ClassCoverage.Sum([.. Activities.Select(Of)]);
 

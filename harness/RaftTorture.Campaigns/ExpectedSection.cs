@@ -41,6 +41,8 @@ internal static class ExpectedSection
         var isFixed = validation.Known.FirstOrDefault(each => each.Id == id) is { } known
             ? validation.IsFixed(known)
             : validation.Coverage.Rules.Any(rule => rule.Name == id && rule.HasPassed);
+        if (validation.Lapsed.Contains(id) && validation.HasFinding(id))
+            return $"{id} was fixed, so its entry does not cover the new failure: to accept that, give the entry another reason";
         if (HasOccurred(id, validation))
             return null;
         if (isFixed)

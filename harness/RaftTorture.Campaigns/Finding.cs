@@ -15,11 +15,14 @@ public sealed record Finding(string Id, IReadOnlyList<(CampaignCase Case, Occurr
     /// <summary>Whether the baseline has it too; null unless the validation has a baseline.</summary>
     public BaselineResult? Baseline { get; init; }
 
-    /// <summary>Whether it leaves the verdict as it is, because it is expected or an open bug of the baseline.</summary>
+    /// <summary>Whether it is expected, or an open bug of the baseline.</summary>
     public bool IsAccepted => Expected is not null || Baseline is { Status: BaselineStatus.Open };
 
     /// <summary>Whether it makes the verdict invalid. With a baseline only a regression does.</summary>
     public bool IsBlamed => Expected is null && Baseline is null or { Status: BaselineStatus.Regression };
+
+    /// <summary>Whether it makes the verdict unknown, because it is unconfirmed and the baseline is not known to have its symptom.</summary>
+    public bool IsUndecided => Expected is null && Baseline is { Status: BaselineStatus.Unconfirmed, IsKnownSymptom: false };
 
     /// <summary>The id of the finding under which the report lists this one; null if this one is the first of its entry.</summary>
     public string? GroupedUnder { get; init; }

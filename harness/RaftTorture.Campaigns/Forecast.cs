@@ -4,9 +4,12 @@ using static RaftTorture.Campaigns.English;
 
 namespace RaftTorture.Campaigns;
 
-/// <summary>What a validation can test in lockstep, and how long its rules will take, as far as one cluster shows.</summary>
+/// <summary>What a validation can test in lockstep, and how long its suite will take, as far as one cluster shows.</summary>
 public sealed record Forecast
 {
+    /// <summary>The suite counts the steps of each activity, tests it, and runs its tests of known bugs.</summary>
+    private const int TestsPerActivity = 3;
+
     /// <summary>Why no test can run in lockstep; null if tests can.</summary>
     public string? WhyNoLockstep { get; init; }
 
@@ -28,15 +31,15 @@ public sealed record Forecast
     /// <summary>How long the forecast took.</summary>
     public double Seconds { get; init; }
 
-    /// <summary>How much real time passes for each test of a rule, if they run side by side as in a validation.</summary>
+    /// <summary>How much real time passes for each test in lockstep, if they run side by side as in a validation.</summary>
     public double SecondsPerTest { get; init; }
 
     internal IEnumerable<Rule> Rules => Rule.All.ExceptBy(Untestable, rule => rule.Name);
 
     internal IEnumerable<Activity> Activities => Activity.All.ExceptBy(Untestable, activity => activity.Id);
 
-    /// <summary>The budget in which each of the <see cref="Rules"/> gets all its tests, before they pause for a real-time test.</summary>
-    internal double Minutes => Math.Ceiling((Seconds + (SecondsPerTest * RuleTests)) / ValidationSchedule.FirstRunShare / 60);
+    /// <summary>How long the suite takes. Its real-time tests run beside those in lockstep, and are rarely the longer part.</summary>
+    internal double Minutes => Math.Ceiling((Seconds + (SecondsPerTest * (RuleTests + (TestsPerActivity * Activities.Count())))) / 60);
 
     private int RuleTests => Rules.Sum(rule => rule.Variants + rule.ExtraVariants.Length);
 
@@ -76,9 +79,10 @@ public sealed record Forecast
         var others = Rule.All.Except(Rules).Select(rule => rule.Name).ToList();
         yield return $"{Rules.Count()} of {Rule.All.Length} rules and {Activities.Count()} of {Activity.All.Length} activities can run"
             + (others is [] ? "" : $", but not {string.Join(", ", others)}");
-        if (BestChange(plan) is var (advice, gain))
-            yield return $"The best change adds {CoverageGap.Describe(gain)}. {advice}";
-        var more = Minutes > plan.BudgetMinutes ? $", not {plan.BudgetMinutes}. Set --budget to {Minutes}" : "";
-        yield return $"To decide these rules on this machine, a validation needs about {Count(Minutes, "minute")}{more}";
+        if (BestChange(plan) is var (change, gain))
+            yield return $"The best change adds {CoverageGap.Describe(gain)}. {change}";
+        var isTooShort = !plan.RunsToEnd && Minutes > plan.BudgetMinutes;
+        var advice = isTooShort ? $", and the budget has {plan.BudgetMinutes}. Raise --budget, or leave it out" : "";
+        yield return $"On this machine, the suite needs about {Count(Minutes, "minute")}{advice}";
     }
 }

@@ -1,3 +1,4 @@
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Faults;
@@ -6,7 +7,7 @@ using static RaftTorture.Campaigns.English;
 
 namespace RaftTorture.Campaigns;
 
-/// <summary>What a validation must show to be valid. Each obligation is met by a result of this build and this validation.</summary>
+/// <summary>What the suite must show for a valid verdict. Each obligation is met by a result of this build and this command.</summary>
 /// <remarks>Only an expected gap, a prerequisite that the target file lacks, or an open bug that ended the very test removes one.</remarks>
 internal sealed class Obligations(CampaignPlan plan, Shard shard, ValidationResults results, ValidationCoverage coverage)
 {
@@ -85,7 +86,7 @@ internal sealed class Obligations(CampaignPlan plan, Shard shard, ValidationResu
         _ => [],
     };
 
-    private IEnumerable<string> OpenSubjects(Method method) =>
+    public IEnumerable<string> OpenSubjects(Method method) =>
         results[method].Inconclusive.Select(entry => entry.Subject).Union(SubjectsOf(method).Where(subject => !IsMet(method, subject)));
 
     private bool IsMet(Method method, string subject)
@@ -95,18 +96,20 @@ internal sealed class Obligations(CampaignPlan plan, Shard shard, ValidationResu
             return true;
         if (method == Method.Operations)
             return tests[subject].Any(entry => entry.Outcome is TrialOutcome.Passed or TrialOutcome.Failed);
+        if (method == Method.Fuzz && coverage.Activities.Any(each => each.Name == subject && each.IsUnfinished))
+            return false;
         if (!tests[subject].Any(IsOpenBug))
             return tests.IsDecided(subject);
 
         // An open bug has ended only some tests of its rule or activity, and the others may show a regression.
         if (method == Method.Fuzz)
-            return tests.IsDecided(subject) || coverage.Activities.Any(each => each.Name == subject && !each.LackedTime);
+            return tests.IsDecided(subject) || coverage.Activities.Any(each => each.Name == subject);
         return !(Rule.Find(subject)?.Cases.OfType<string>() ?? []).Except(tests[subject].Where(Settles).Select(entry => entry.Trial)).Any();
     }
 
     private bool Settles(TestResult entry) => entry.Outcome is TrialOutcome.Passed { CountsForSubject: true } || IsOpenBug(entry);
 
-    private bool IsOpenBug(TestResult entry) => entry.Failure is not null && results.Compare(entry)?.Status == BaselineStatus.Open;
+    private bool IsOpenBug(TestResult entry) => entry.Failure is { } failure && results.Compare(failure.Id) is { IsExcused: true };
 
     /// <summary>Whether a method has a test with a result. One whose prerequisites are missing need not, if lockstep has another.</summary>
     private bool HasResult(Method method) => method switch
@@ -126,7 +129,7 @@ internal sealed class Obligations(CampaignPlan plan, Shard shard, ValidationResu
         if (subjects.SelectMany(tests.InconclusiveOf).FirstOrDefault() is { Outcome: TrialOutcome.Inconclusive doubt } entry)
             return method == Method.Check ? doubt.Why : $"{name} had a test{Of(entry.Subject)} with an unknown result: {doubt.Why}";
         if (!coverage.Results[method].Any() && (subjects is not [] || !HasResult(method)))
-            return $"{name} finished no test, because the time was up";
+            return $"{name} finished no test: {untested.Late}";
         if (subjects is not [])
             return WhyUntested(method, subjects, untested);
         if (tests.AbandonedChecks.FirstOrDefault(IsOwed) is { } abandoned)
@@ -150,8 +153,14 @@ internal sealed class Obligations(CampaignPlan plan, Shard shard, ValidationResu
         var isShared = subjects.TrueForAll(name => Explain(name) == why);
         return $"{method.Word()} did not test {string.Join(", ", subjects)}{(isShared ? "" : $". The reason for {first}")}: {why}";
 
-        NotTested Explain(string name) => results[method][name].FirstOrDefault(IsOpenBug) is { Failure.Id: var bug }
-            ? new(GapKind.Finding, $"the time was up after the open bug {bug} had ended some of its tests")
-            : untested.Why(method, name) ?? new(GapKind.Finding, coverage.SubjectsOf(method).First(each => each.Name == name).Why);
+        NotTested Explain(string name)
+        {
+            var status = coverage.SubjectsOf(method).FirstOrDefault(each => each.Name == name);
+            if (status is { IsUnfinished: true, Validity: not Validity.Unknown })
+                return untested.Late;
+            if (results[method][name].FirstOrDefault(IsOpenBug) is { Failure.Id: var bug })
+                return new(GapKind.Finding, $"the open bug {bug} ended some of its tests, and the others came to no result");
+            return untested.Why(method, name) ?? new(GapKind.Finding, status!.Why);
+        }
     }
 }

@@ -48,10 +48,9 @@ public sealed record RetestResult(Reproducer Finding, RetestStatus Status, strin
 /// <summary>The campaign of <c>retest</c>: a <see cref="Validation"/> that has only the replays of known findings.</summary>
 public static class Retest
 {
-    /// <summary>
-    /// The default budget. A retest ends as soon as every finding is decided, and only those of real-time runs take minutes.
-    /// </summary>
-    public const int DefaultMinutes = 15;
+    /// <summary>Says what the fingerprint has compared, and how to go on.</summary>
+    internal const string SameBuild = "it has failed with the same target file, flags and images, and with the same contents in each file "
+        + "that the nodes read. If your fix is in none of those, make any change to the target file";
 
     /// <summary>Makes the plan that replays these findings, the cheapest first.</summary>
     /// <param name="validation">The plan that supplies the system and what its target file expects.</param>
@@ -80,7 +79,7 @@ public static class Retest
 
     /// <summary>Decides from its replays whether a known finding is fixed.</summary>
     /// <param name="seen">The same finding in this campaign, under its own id or a newer one; null if it did not occur.</param>
-    internal static RetestResult Decide(Reproducer known, Replays all, Finding? seen)
+    internal static RetestResult Decide(Reproducer known, Replays all, Finding? seen, CampaignPlan plan)
     {
         var (replays, needed) = (all.Of(known), known.WantedPasses);
         if (seen is not null || replays.Failures > 0)
@@ -92,20 +91,28 @@ public static class Retest
 
         if (replays.OtherFailures is [_, ..] others)
             return new(known, RetestStatus.FailingDifferently, $"Its replay now fails with {string.Join(" and ", others)}.");
+        var passed = $"It passed {English.Count(replays.Passes, "replay")}";
+        if (replays.Passes > 0 && WhyPassesShowNoFix(known, all, plan) is { } why)
+            return new(known, RetestStatus.NotTriggered, $"{passed}, which shows no fix, because {why}.");
         if (replays.Passes < needed)
         {
             var few = replays.Passes == 0 ? "No replay was conclusive" : $"Only {replays.Passes} of the {needed} required replays passed";
             return new(known, RetestStatus.NotTriggered, $"{few}: {replays.WhyNoPass.TrimEnd('.')}.");
         }
 
-        var passed = $"It passed {English.Count(replays.Passes, "replay")}";
-        if (all.HasFailed(known))
-            return new(known, RetestStatus.NotTriggered, $"{passed}, which shows no fix, because it has failed on this very build.");
         if (known.NeverReproduced)
             return new(known, RetestStatus.NotTriggered, $"{passed}, but none failed before either. Run validate to search for it again.");
         var before = known.Rate is { Runs: > 0 } rate
             ? $" Previously it failed in {rate.Failed} of {English.Count(rate.Runs, "run")}."
             : "";
         return new(known, RetestStatus.Fixed, $"{passed}.{before}");
+    }
+
+    /// <returns>Null if replays that pass count towards a fix.</returns>
+    internal static string? WhyPassesShowNoFix(Reproducer known, Replays all, CampaignPlan plan)
+    {
+        if (string.Join(' ', plan.MissingOptions(known)) is not "" and var options)
+            return $"it was found with {options}. Give that too";
+        return all.HasFailed(known) ? SameBuild : null;
     }
 }

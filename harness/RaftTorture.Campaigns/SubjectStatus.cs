@@ -16,8 +16,12 @@ public sealed record SubjectStatus(string Name, Validity Validity, string Why)
     /// <summary>Whether an operation test has ended with a warning.</summary>
     public bool HasWarning { get; init; }
 
-    /// <summary>Whether the time was up before it had all its attempts.</summary>
-    public bool LackedTime { get; init; }
+    /// <summary>Whether the validation ended before the suite had run all its tests.</summary>
+    public bool IsUnfinished { get; init; }
+
+    /// <summary>Stored validations have this in place of <see cref="IsUnfinished"/>. It also stood for an unfinished search.</summary>
+    [JsonInclude]
+    internal bool LackedTime { init => IsUnfinished = value && !HasPassed; }
 
     /// <summary>How its setup has failed, and what may help; null if it has not. More time would then only bring more attempts.</summary>
     public string? FailedSetup { get; init; }
@@ -48,7 +52,18 @@ public sealed record SubjectStatus(string Name, Validity Validity, string Why)
     [JsonInclude]
     internal IReadOnlyDictionary<string, KnownBugResult>? KnownBugs { get; init; }
 
-    /// <summary>The steps of the activity, from which an interrupted search continues; null if they were not counted.</summary>
-    [JsonInclude]
-    internal CountedSteps? Counted { get; init; }
+    /// <summary>Whether a longer search would cover more of the activity.</summary>
+    internal bool HasClassesLeft => IsUnfinished || Coverage is { } classes && classes.Open + classes.Earlier > 0;
+
+    /// <summary>Leaves out all that says whether its part of the suite has passed.</summary>
+    internal SubjectStatus OnlyCoverage() => new(Name, Validity.Unknown, "interrupted")
+    {
+        IsUnfinished = true,
+        Pairs = Pairs,
+        Tried = Tried,
+        Combined = Combined,
+        Coverage = Coverage,
+        Classes = Classes,
+        FailedFaults = FailedFaults,
+    };
 }

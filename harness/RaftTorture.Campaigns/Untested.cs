@@ -23,6 +23,7 @@ internal sealed class Untested(ValidationSummary validation)
     {
         { HasStopped: true } => new(GapKind.Time, "the validation ended at its first finding", $"Leave out {Validation.StopFlag}"),
         { IsComplete: false } => new(GapKind.Time, "the validation has not finished"),
+        { Plan.IsQuick: true, Plan.RunsToEnd: true } => new(GapKind.Optional, "only the suite was run", "Leave out --quick"),
         _ => new(GapKind.Time, "the time was up", _coverage.MayTestMore ? _coverage.BudgetAdvice() : null),
     };
 
@@ -72,7 +73,7 @@ internal sealed class Untested(ValidationSummary validation)
         return new(name, best.WhyNot is null ? Validity.Valid : Validity.Unknown, best.WhyNot ?? "")
         {
             IsSkipped = true,
-            LackedTime = best.WhyNot == Coverage.NoTurn,
+            IsUnfinished = best.WhyNot == Coverage.NoTurn,
         };
     }
 }

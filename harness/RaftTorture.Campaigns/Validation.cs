@@ -3,7 +3,7 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
 
-/// <summary>The campaign of <c>validate</c>. A <see cref="ValidationSchedule"/> chooses its cases.</summary>
+/// <summary>The campaign of <c>validate</c>. Its <see cref="Suite"/> lists its cases.</summary>
 public static class Validation
 {
     public const int DefaultMinutes = 10, MaxMinutes = 7 * 24 * 60;
@@ -14,25 +14,26 @@ public static class Validation
     /// <summary>A GitHub matrix has at most this many jobs.</summary>
     public const int MaxShards = 256;
 
-    /// <summary>The share of the budget for the replays. With one job, the search gets at least as much.</summary>
-    internal const double ListShare = 0.35;
+    /// <summary>The most of a budget that one real-time test may take. As much is left for triage, so that one can be repeated.</summary>
+    private const double ShareOfRun = 0.15;
 
-    /// <summary>The share of the replays' time in which a finding may be replayed more than once. The rules need the rest.</summary>
-    internal const double RepeatShare = 4.0 / 7;
+    private const int MaxRunSeconds = 60, MaxTriageMinutes = 5;
 
     /// <summary>The longest time for shrinking one real-time test.</summary>
     public static readonly TimeSpan MaxShrinkTime = TimeSpan.FromMinutes(15);
 
     /// <param name="world">The world of the real-time tests.</param>
+    /// <param name="minutes">The hard limit; null to run the suite to its end, and the search until the default has passed.</param>
     /// <param name="methods">The methods that the system supports.</param>
     /// <exception cref="PlanException">The budget is out of range.</exception>
-    public static CampaignPlan Create(string name, string system, string world, double minutes, IEnumerable<Method> methods) => new()
+    public static CampaignPlan Create(string name, string system, string world, double? minutes, IEnumerable<Method> methods) => new()
     {
         Name = name,
         Systems = [system],
         Worlds = [world],
-        BudgetMinutes = minutes is >= 1 and <= MaxMinutes
-            ? minutes
+        RunsToEnd = minutes is null,
+        BudgetMinutes = minutes is null or (>= 1 and <= MaxMinutes)
+            ? minutes ?? DefaultMinutes
             : throw new PlanException($"a budget of {minutes} minutes is out of range: give 1 to {MaxMinutes}, which is a week"),
         Methods = [.. methods],
         Subjects = [.. Shard.Whole.Rules, .. Shard.Whole.Activities, .. Shard.Whole.Operations],
@@ -40,11 +41,23 @@ public static class Validation
 
     public static string Word(this Method method) => method == Method.Check ? "target check" : $"{method}".ToLowerInvariant();
 
-    /// <summary>The usual time limit of a case. The schedule gives the search and the rules more if it can.</summary>
-    public static int TimeLimitSeconds(CampaignPlan plan, Method method)
+    /// <summary>The time limit of a real-time test, which is shorter in a short budget.</summary>
+    public static int RunSeconds(CampaignPlan plan) => Math.Min((int)(ShareOfRun * 60 * plan.BudgetMinutes), MaxRunSeconds);
+
+    /// <summary>When the search begins no further test. A hard limit leaves time to triage the last failures.</summary>
+    public static TimeSpan SearchEnd(CampaignPlan plan)
     {
-        var budget = (int)(60 * plan.BudgetMinutes);
-        return method is Method.Run or Method.Operations ? Math.Min(budget * 15 / 100, 60) : (int)Math.Round(budget * ListShare);
+        var triageMinutes = plan.RunsToEnd ? 0 : Math.Min(ShareOfRun * plan.BudgetMinutes, MaxTriageMinutes);
+        return TimeSpan.FromMinutes(plan.IsQuick ? 0 : plan.BudgetMinutes - triageMinutes);
+    }
+
+    /// <summary>Says what it runs, as in "the suite and a search, for at most 30 min".</summary>
+    public static string Describe(CampaignPlan plan)
+    {
+        var limit = plan.RunsToEnd ? "" : $", for at most {plan.BudgetMinutes} min";
+        if (plan.IsQuick)
+            return $"only the suite{limit}";
+        return plan.RunsToEnd ? $"the suite, and a search until minute {plan.BudgetMinutes}" : $"the suite and a search{limit}";
     }
 
     /// <summary>

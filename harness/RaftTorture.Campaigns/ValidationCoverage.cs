@@ -7,7 +7,8 @@ using static RaftTorture.Campaigns.English;
 
 namespace RaftTorture.Campaigns;
 
-/// <summary>What the methods of a validation have tested, summed over their cases. Replays of known findings do not count.</summary>
+/// <summary>The one status of each rule, activity and operation, which every report shows, and what the methods have covered.</summary>
+/// <param name="results">The cases with new tests. The failures of replays count too, through the ledger.</param>
 internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<Method, CaseResult> results, ValidationResults ledger)
 {
     /// <summary>The label of a step that passed, in the output of <c>target check</c>.</summary>
@@ -24,8 +25,8 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
     public IReadOnlyList<SubjectStatus> Activities => field ??= Merge(Method.Fuzz);
 
     /// <summary>A row for each operation test of the shard, including those that never started.</summary>
-    public IReadOnlyList<SubjectStatus> Operations =>
-        field ??= plan.Methods!.Contains(Method.Operations) ? [.. part.Operations.Select(StatusOfOperation)] : [];
+    public IReadOnlyList<SubjectStatus> Operations => field ??=
+        WithFailures(Method.Operations, plan.Methods!.Contains(Method.Operations) ? part.Operations.Select(StatusOfOperation) : []);
 
     /// <summary>The situations of all real-time tests, each as often as it was listed.</summary>
     public IEnumerable<SituationCoverage> Situations => ResultsOf(Method.Run).SelectMany(result => result.Coverage ?? []);
@@ -45,7 +46,7 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
     public ClassCoverage Classes => field ??= FaultClasses.Total;
 
     /// <summary>How many fault classes a longer search would cover. It is 0 if the search has covered none.</summary>
-    public int OpenClasses => Classes.Covered == 0 ? 0 : Activities.Where(item => item.LackedTime).Sum(item => item.Coverage?.Open ?? 0);
+    public int OpenClasses => Classes.Covered == 0 ? 0 : Activities.Sum(item => item.Coverage?.Open ?? 0);
 
     public KnownBugCoverage KnownBugs => KnownBugCoverage.Count(Activities.SelectMany(item => item.KnownBugs?.Values ?? []));
 
@@ -79,39 +80,25 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
         return new ActivityMemory
         {
             Ages = plan.ClassAges?.GetValueOrDefault(id) ?? ActivityMemory.None.Ages,
-            Counted = item?.Counted,
             Classes = item?.Classes ?? ActivityMemory.None.Classes,
-            KnownBugs = item?.KnownBugs ?? ActivityMemory.None.KnownBugs,
-            HasPassed = ledger[Method.Fuzz].IsDecided(id),
             Inconclusive = [.. ledger[Method.Fuzz].InconclusiveOf(id).Select(entry => entry.Trial)],
         };
     });
 
-    /// <summary>Suggests a budget in which every test could run, at the pace of the slowest method so far.</summary>
-    /// <remarks>
-    /// The rules, activities and situations come before the fault classes, because the verdict depends on them. Until a rule has passed,
-    /// only the forecast knows the pace.
-    /// </remarks>
+    /// <summary>Names the budget that the suite needs if that has not ended, and otherwise one in which the search covers more.</summary>
     public string BudgetAdvice()
     {
-        var situations = Situations.ToLookup(each => each.Name, each => each.WhyNot);
-        var setUp = situations.Where(reasons => reasons.Contains(null)).ToList();
-        var factor = new[] { Rules, Activities }
-            .Select(items => (Done: items.Count(item => !item.IsSkipped && !IsLate(item)), Late: items.Count(IsLate)))
-            .Append((Done: setUp.Count, Late: situations.Except(setUp).Count(reasons => reasons.Contains(Coverage.NoTurn))))
-            .Max(each => each.Done == 0 ? 1 : 1 + ((double)each.Late / each.Done));
-        var minutes = plan.BudgetMinutes * factor;
-        if (factor == 1 && OpenClasses > 0 && !Rules.Concat(Activities).Any(IsLate))
-            minutes += Math.Max(1, ResultsOf(Method.Fuzz).Average(result => result.Seconds) / 60 * OpenClasses / Classes.Covered);
-        if (!Rules.Any(rule => rule.HasPassed) && Rules.Any(IsLate))
-            minutes = Math.Max(minutes, results.SelectMany(cases => cases).Max(result => result.Forecast?.Minutes) ?? 0);
-        return minutes > plan.BudgetMinutes ? $"Set --budget to about {Math.Ceiling(minutes):0} minutes"
-            : $"Set --budget to more than {Count(plan.BudgetMinutes, "minute")}";
+        var hasSuiteEnded = plan.RunsToEnd || (Activities is not [] && !Rules.Concat(Activities).Concat(Operations).Any(IsLate));
+        if (hasSuiteEnded)
+            return $"Set --budget to more than {Count(plan.BudgetMinutes, "minute")}";
+        var forecast = results.SelectMany(cases => cases).Max(result => result.Forecast?.Minutes) ?? 0;
+        var minutes = forecast > plan.BudgetMinutes ? forecast : 2 * Math.Ceiling(plan.BudgetMinutes);
+        return $"Set --budget to about {minutes} minutes, or leave it out";
     }
 
     /// <summary>Whether only the time limit has kept a test from being decided.</summary>
     public static bool IsLate(SubjectStatus item) =>
-        item is { Validity: Validity.Unknown, LackedTime: true, Obstacle: null, FailedSetup: null };
+        item is { Validity: Validity.Unknown, IsUnfinished: true, Obstacle: null, FailedSetup: null };
 
     /// <summary>Whether the process of a case has failed for the first time, so that a retry decides.</summary>
     private static bool IsRetried(CaseResult result) => result is { IsHarnessFailure: true, Ran.RetryOf: null };
@@ -121,18 +108,25 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
         if (results[Method.Operations].LastOrDefault(each => each.Ran!.Operation == name) is { } result)
             return result.Subjects is [var status, ..] ? status : new(name, result.Validity, result.Sentence);
         return plan.SkippedOperations?.GetValueOrDefault(name) is { } why ? new(name, Validity.Unknown, why) { IsSkipped = true }
-            : new(name, Validity.Unknown, "the validation ended before this test could start") { LackedTime = true };
+            : new(name, Validity.Unknown, "the validation ended before this test could start") { IsUnfinished = true };
     }
 
-    /// <summary>
-    /// Merges the results of each item across all cases. The most conclusive case gives the reason, and the ledger the verdict.
-    /// </summary>
-    private SubjectStatus[] Merge(Method method) =>
-        [.. results[method].SelectMany(result => result.Subjects).GroupBy(item => item.Name).Select(e => Merge(method, e))];
+    /// <summary>Merges the results of each item across all cases. The most conclusive case gives the reason, and the ledger the verdict.</summary>
+    private SubjectStatus[] Merge(Method method) => WithFailures(
+        method, results[method].SelectMany(result => result.Subjects).GroupBy(item => item.Name).Select(same => Merge(method, same)));
+
+    /// <summary>A rule, activity or operation has failed if any of its tests has, including the replay of a known finding.</summary>
+    private SubjectStatus[] WithFailures(Method method, IEnumerable<SubjectStatus> items) =>
+    [
+        .. from item in items
+           let ids = string.Join(", ", ledger.FailuresOf(method, item.Name))
+           let isNews = ids != "" && item.Validity != Validity.Invalid
+           select isNews ? item with { Validity = Validity.Invalid, Why = $"it failed with {ids}", IsSkipped = false } : item,
+    ];
 
     private SubjectStatus Merge(Method method, IGrouping<string, SubjectStatus> same)
     {
-        var best = same.MaxBy(item => (item.Validity == Validity.Invalid, item.HasPassed, item.IsSkipped, !item.LackedTime))!;
+        var best = same.MaxBy(item => (item.Validity == Validity.Invalid, item.HasPassed, item.IsSkipped, !item.IsUnfinished))!;
         if (best.Validity != Validity.Invalid && method != Method.Points)
         {
             best = ledger[method].InconclusiveOf(same.Key).FirstOrDefault()?.Outcome is TrialOutcome.Inconclusive open
@@ -163,8 +157,7 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
             Classes = classes,
             FailedFaults = [.. same.SelectMany(item => item.FailedFaults ?? []).Distinct()],
             KnownBugs = MergeStates(same.Select(item => item.KnownBugs)),
-            Counted = same.Select(item => item.Counted).LastOrDefault(steps => steps is not null),
-            LackedTime = same.All(item => item.LackedTime),
+            IsUnfinished = same.All(item => item.IsUnfinished),
             Pairs = pairs,
             Tried = tried,
         };

@@ -12,6 +12,7 @@ internal sealed class ValidationResults
     public static readonly Method[] MainMethods = [Method.Rules, Method.Fuzz, Method.Run];
 
     private readonly Dictionary<Method, Ledger> _ledgers;
+    private readonly Dictionary<string, BaselineResult?> _comparisons;
 
     /// <param name="lines">One for each case, in order.</param>
     public ValidationResults(CampaignPlan plan, IReadOnlyList<CaseResult> lines)
@@ -33,6 +34,8 @@ internal sealed class ValidationResults
         Unfinished = [.. lines.Where(line => line.HasOnlyBegun).Select(line => line.Ran!)];
         Replays = new(
             plan.Earlier ?? [], [.. all.Where(test => test.IsReplay || test.Failure is not null)], plan.Build, plan.Baseline?.Fingerprint);
+
+        _comparisons = Failures.GroupBy(test => test.Failure!.Id).ToDictionary(same => same.Key, Decide);
 
         IEnumerable<TestResult> TestsOf(CaseResult line, IReadOnlyList<CaseResult> others) =>
             ImpliedOutcome(line, others) is { } outcome
@@ -65,10 +68,26 @@ internal sealed class ValidationResults
 
     public Ledger this[Method method] => _ledgers[method];
 
-    /// <summary>Decides whether the baseline has a failure too.</summary>
-    /// <returns>Null without a baseline.</returns>
-    public BaselineResult? Compare(TestResult failed) =>
-        Replays.Baseline is null ? null : failed.Failure!.StoredComparison ?? Replays.Compare(failed.Test, failed.Failure.Id);
+    /// <summary>Whether the baseline has the bug with this id too; null without a baseline.</summary>
+    public BaselineResult? Compare(string id) => _comparisons[id];
+
+    /// <summary>The ids with which the tests of a rule, an activity or an operation have failed.</summary>
+    public IEnumerable<string> FailuresOf(Method method, string subject)
+    {
+        var recorded = this[method][subject].Select(test => test.Failure?.Id).OfType<string>();
+        return recorded.Union(Occurrences.Where(each => IsIn(each, method, subject)).Select(each => each.Seen.Id));
+    }
+
+    /// <summary>Whether a failure is from a test of a rule, an activity or an operation. A real-time test replays an operation.</summary>
+    public static bool IsIn((CampaignCase Case, Occurrence Seen) failure, Method method, string subject) =>
+        (failure.Case.Method == method || (failure.Case.Method, method) is (Method.Run, Method.Operations))
+        && failure.Seen.Where.Split(':', ' ')[0] == subject;
+
+    /// <summary>Gives a bug the most telling answer of its tests.</summary>
+    private BaselineResult? Decide(IEnumerable<TestResult> failures) => Replays.Baseline is null ? null
+        : failures.DistinctBy(test => (test.Test, test.Failure!.StoredComparison))
+            .Select(test => test.Failure!.StoredComparison ?? Replays.Compare(test.Test, test.Failure.Id))
+            .MinBy(result => (result.Status, !result.IsFinal));
 
     /// <summary>Returns what the line of a case says besides its tests; null for nothing.</summary>
     private static TrialOutcome? ImpliedOutcome(CaseResult line, IReadOnlyList<CaseResult> lines)

@@ -1,5 +1,6 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Campaigns.English;
 
@@ -23,12 +24,11 @@ public sealed record ValidationSummary : CampaignSummary
             line => HasTested(line) && line.Ran!.Known is null && line.Tests.All(test => test.IsReplay || test.Build == plan.Build));
         Coverage = new(plan, shard, own.ToLookup(line => line.Ran!.Method!.Value), Results);
         Obligations = new(plan, shard, Results, Coverage);
-        _expected = new(Expected, Results.Occurrences);
-        var failures = Results.Failures.ToLookup(result => result.Failure!.Id);
+        _expected = new(Expected with { Findings = Expected.Findings.ExceptBy(Lapsed, e => e.Key).ToDictionary() }, Results.Occurrences);
         var findings = FindingGroups.ById(Results.Occurrences, journal.Stories).Select(each => each with
         {
             Expected = _expected.Why(each.Id),
-            Baseline = failures[each.Id].Select(Results.Compare).MinBy(compared => compared?.Status),
+            Baseline = Results.Compare(each.Id),
         });
         Entries = [.. ReportEntries.Group(findings)];
         Findings = [.. Entries.SelectMany(entry => entry)];
@@ -47,8 +47,8 @@ public sealed record ValidationSummary : CampaignSummary
         from known in Replayed
         let id = SeenAs(known)
         let seen = Findings.FirstOrDefault(finding => finding.Id == id)
-        let result = Retest.Decide(known, Replays, seen)
-        let isOpenBug = Plan.Baseline is not null && (seen?.Baseline ?? Replays.Compare(known.Test, known.Id)).Status == BaselineStatus.Open
+        let result = Retest.Decide(known, Replays, seen, Plan)
+        let isOpenBug = seen?.Baseline?.IsExcused ?? IsExcused(known)
         orderby result.Status
         select result with { IsAccepted = _expected.Why(known.Id) is not null || (isOpenBug && result.Status != RetestStatus.Fixed) };
 
@@ -102,7 +102,16 @@ public sealed record ValidationSummary : CampaignSummary
 
     /// <summary>The known findings of this very build that were not hit again. Without a change, nothing can have fixed them.</summary>
     internal IEnumerable<Reproducer> Outstanding =>
-        Replayed.Where(known => !IsRetest && SeenAs(known) is null && _expected.Why(known.Id) is null && Replays.IsOutstanding(known));
+        from known in Replayed
+        where !IsRetest && SeenAs(known) is null && WhyExpected(known.Id) is null && Replays.HasFailed(known)
+        where !IsExcused(known) && (known.IsBlamed || !Replays.BaselineHasSymptom(known.Id))
+        select known;
+
+    /// <summary>The expected ids of real-time findings that are fixed. Such an id has no trigger, so it would cover any later bug.</summary>
+    internal IEnumerable<string> Lapsed => Known.Where(HasLapsed).Select(known => known.Id).Union(Plan.Lapsed ?? []);
+
+    /// <summary>What a case of <c>fuzz</c> needs to compare its failures with the baseline; empty without one.</summary>
+    internal IReadOnlyList<TestResult> Compared => Plan.Baseline is null ? [] : Trend.Compact(Replays.Current);
 
     /// <summary>Whether a finding makes the verdict invalid.</summary>
     internal bool HasBlamed => Findings.Any(finding => finding.IsBlamed);
@@ -118,15 +127,18 @@ public sealed record ValidationSummary : CampaignSummary
 
     private protected override IEnumerable<string> Undecided =>
     [
-        .. Results.HasOtherBuild ? ["some results are from another build than the one that it began with"] : Array.Empty<string>(),
+        .. Results.HasOtherBuild ? [WhyOtherBuild] : Array.Empty<string>(),
         .. Results.Unfinished.Where(_ => IsComplete).Select(each => $"the result of '{each}' is missing"),
         .. Coverage.FailedCheck is { } check ? [$"target check failed: {check.Sentence}"] : Unmet,
         .. UnexplainedForecastFailures.Select(failure => $"a test of the forecast failed, and no later test did: {failure}"),
-        .. Findings.Where(each => !each.IsAccepted && !each.IsBlamed)
-            .Select(each => $"{each.Id} may be a regression: {each.Baseline!.Basis}"),
+        .. Findings.Where(each => each.IsUndecided).Select(each => $"{each.Id} is unconfirmed: {each.Baseline!.Basis}"),
         .. Outstanding.Select(known => Plan.Audience.WithEdit(
-            $"{known.Id} did not occur again, but an earlier validation saw it on this very build", "Fix it, or list it under 'expected'")),
+            $"{known.Id} did not occur again, but {Retest.SameBuild}", "To accept it, list it under 'expected'")),
     ];
+
+    private string WhyOtherBuild => Lines.Select(line => line.ChangedFile).FirstOrDefault(file => file is not null) is { } file
+        ? $"{file} changed while it was being tested: run the command again"
+        : "some results are from another build than the one that it began with";
 
     private IEnumerable<string> Unmet => IsRetest
         ? Retests.Where(each => each is { Status: not RetestStatus.Fixed, IsAccepted: false }).Select(each => each.Sentence)
@@ -159,14 +171,21 @@ public sealed record ValidationSummary : CampaignSummary
 
     internal bool HasFinding(string id) => Results.Occurrences.Any(each => each.Seen.Id == id);
 
-    internal bool IsFixed(Reproducer known) => Retest.Decide(known, Replays, seen: null).Status == RetestStatus.Fixed;
+    /// <summary>The reason that the target file gives for an id; null if it does not expect it.</summary>
+    internal string? WhyExpected(string id) => _expected.Why(id);
 
-    /// <summary>Whether further replays of a known finding would change nothing.</summary>
-    internal bool IsDecided(Reproducer known)
-    {
-        var replays = Replays.Of(known);
-        return HasFinding(known.Id) || replays.Passes >= known.WantedPasses || replays.Failures > 0 || replays.OtherFailures is not [];
-    }
+    internal bool IsFixed(Reproducer known) => Retest.Decide(known, Replays, seen: null, Plan).Status == RetestStatus.Fixed;
+
+    /// <summary>Whether the baseline has failed the test of a known finding, or this build has passed that of one that was no regression.</summary>
+    internal bool IsExcused(Reproducer known) => Plan.Baseline is not null
+        && (Replays.Compare(known.Test, known.Id).Status == BaselineStatus.Open || (!known.IsBlamed && Replays.Of(known).Passes > 0));
+
+    /// <summary>Whether an expected id would outlast its bug, once that is fixed.</summary>
+    internal static bool CanLapse(Reproducer known) => known.Method == Method.Run && !LoggedError.IsSpecificId(known.Id);
+
+    private bool HasLapsed(Reproducer known) => CanLapse(known) && Expected.Findings.ContainsKey(known.Id)
+        && known.FailedOn != Plan.Build && !Plan.MissingOptions(known).Any()
+        && Replays.Of(known) is { Failures: 0 } replays && replays.Passes >= known.PassesToClear;
 
     private static bool HasTested(CaseResult line) =>
         line is { HasOnlyBegun: false, Ran.IsOnBaseline: false } && (!line.IsInterrupted || line.Tests is not []);
@@ -182,8 +201,8 @@ public sealed record ValidationSummary : CampaignSummary
         string?[] parts =
         [
             blamed > 0 ? Count(blamed, noun) : null,
-            blamed + undecided == 0 ? $"no {noun}" : null,
-            undecided > 0 ? Count(undecided, $"possible {noun}") : null,
+            blamed == 0 && !Findings.Any(each => each.IsUndecided) && !Outstanding.Any() ? $"no {noun}" : null,
+            undecided > 0 ? Count(undecided, "unconfirmed finding") : null,
             openBugs > 0 ? Count(openBugs, "open bug") : null,
         ];
         return string.Join(", ", parts.OfType<string>())

@@ -7,14 +7,11 @@ namespace RaftTorture.Lockstep;
 /// <remarks>It has no clock and no files, so tests run it on clusters in memory. Its members are called one at a time.</remarks>
 internal abstract class TrialSearch
 {
-    /// <summary>Lets a running trial call the search. The action gets the share of the time limit that has passed.</summary>
-    public Action<Action<double>> Enter { get; set; } = action => action(0);
+    /// <summary>Lets a running trial call the search.</summary>
+    public Action<Action> Enter { get; set; } = action => action();
 
     /// <inheritdoc cref="ClusterCost.HasCostlyStarts"/>
     public bool HasCostlyStarts { get; set; }
-
-    /// <summary>Whether other work needs the machine, so that each cluster ends after its current test.</summary>
-    public bool IsPaused { get; set; }
 
     public abstract Ledger Ledger { get; }
 
@@ -27,12 +24,8 @@ internal abstract class TrialSearch
     /// <summary>What the replays of known findings have shown so far.</summary>
     public abstract IEnumerable<TestResult> ReplayResults { get; }
 
-    /// <summary>Whether it has ended before the time limit, because the rest is too short for further trials.</summary>
-    public bool IsOutOfTime { get; protected set; }
-
     /// <summary>Returns the most urgent trial, or null if there is none until a running trial ends.</summary>
-    /// <param name="elapsedShare">The share of the time limit that has passed.</param>
-    public abstract SweepTrial? Next(double elapsedShare);
+    public abstract SweepTrial? Next();
 }
 
 /// <summary>A trial that a sweep is to run.</summary>

@@ -16,17 +16,18 @@ internal static class TestValidation
 {
     /// <summary>Runs a validation or a retest. Its directory is kept only if the verdict is not valid.</summary>
     /// <param name="template">Supplies the world and the load of the paced runs.</param>
+    /// <param name="budget">The hard limit; null to run only the suite, to its end.</param>
     /// <param name="retested">The folder of reproducers for a retest; null for a validation.</param>
     public static async Task<Verdict> RunAsync(
-        Func<ISystem> makeSystem, Plan template, TimeSpan budget, string? retested, CancellationToken interrupt)
+        Func<ISystem> makeSystem, Plan template, TimeSpan? budget, string? retested, CancellationToken interrupt)
     {
         var (test, system) = (CallingTest.Find(), makeSystem());
         using var owned = system as IDisposable;
         var subject = SubjectOf(makeSystem, system, template);
         var run = Torture.Completed(template, new TortureTest(system));
         PlanValidation.Demand(run with { World = WorldOf(template, system) });
-        var minutes = (int)Math.Min(Math.Ceiling(budget.TotalMinutes), int.MaxValue);
-        var plan = subject.CreateCampaign(system.Name, minutes) with { FirstSeed = run.Seed };
+        var minutes = budget is { } limit ? Math.Ceiling(limit.TotalMinutes) : (double?)null;
+        var plan = subject.CreateCampaign(system.Name, minutes) with { FirstSeed = run.Seed, IsQuick = budget is null && retested is null };
         if (template.StopAtViolation)
             plan = plan with { RunFlags = [.. plan.RunFlags, Validation.StopFlag] };
         var folder = retested ?? (system is ProgramSystem { TargetFile: { } file } ? ReproducerFiles.FolderOf(file) : null);
@@ -37,11 +38,8 @@ internal static class TestValidation
         plan = retested is null ? plan.WithSaved(saved) : Retest.Create(plan, saved, areNamed: false);
         var path = Path.Combine(Torture.Store, plan.Name, $"{DateTimeOffset.UtcNow:yyyyMMddTHHmmss}-{Guid.NewGuid().ToString("n")[..6]}");
         var directory = CampaignDirectory.At(path, new CampaignIdentity(plan, Program: "", Shard.Whole));
-        var cases = new ValidationCases(subject, directory, (each, files, end) => StartAsync(makeSystem, each, files, end))
-        {
-            Forecasted = retested is null ? forecast => Console.WriteLine(string.Join('\n', forecast.Lines(plan))) : null,
-        };
-        var isComplete = await new CampaignRun(plan, Shard.Whole, directory, _ => cases, report: _ => { }).PlayAsync(interrupt);
+        var cases = new ValidationCases(subject, directory, (each, files, end) => StartAsync(makeSystem, each, files, end));
+        var isComplete = await cases.CreateRun(forecast => Console.WriteLine(string.Join('\n', forecast.Lines(plan)))).RunAsync(interrupt);
         var outcome = directory.Summarize(isComplete);
         var trend = CampaignOutput.Save(outcome, path, trend: null, Console.WriteLine).Trend;
         var text = ValidationTerminal.Render(new((ValidationSummary)outcome, trend), path);

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Runtime.ExceptionServices;
-using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine;
 using RaftTorture.Engine.Methods;
@@ -26,7 +25,7 @@ public static class Torture
     /// <summary>Tests a system by the rules of Raft, by fuzzing and by paced runs, as <c>raft-torture validate</c> does.</summary>
     /// <remarks>If the system has a target file, the reproducers that are saved beside it run first.</remarks>
     /// <param name="makeSystem">Makes the system under test. Other processes call it, so it must use no variables of the test.</param>
-    /// <param name="budget">The time for all methods together, rounded up to minutes.</param>
+    /// <param name="budget">The hard limit for the suite and the search together, rounded up to minutes.</param>
     /// <param name="plan">
     /// Supplies the first seed, the settings of the paced runs, and whether to stop at the first finding. Null for seed 1 and the defaults.
     /// </param>
@@ -37,6 +36,11 @@ public static class Torture
         Func<ISystem> makeSystem, TimeSpan budget, Plan? plan = null, CancellationToken interrupt = default) =>
         TestValidation.RunAsync(makeSystem, plan ?? new Plan { Seed = 1 }, budget, retested: null, interrupt);
 
+    /// <summary>Runs only the suite of a validation, to its end, as <c>raft-torture validate --quick</c> does.</summary>
+    /// <inheritdoc cref="ValidateAsync"/>
+    public static Task<Verdict> ValidateQuickAsync(Func<ISystem> makeSystem, Plan? plan = null, CancellationToken interrupt = default) =>
+        TestValidation.RunAsync(makeSystem, plan ?? new Plan { Seed = 1 }, budget: null, retested: null, interrupt);
+
     /// <summary>Replays the saved reproducers of a system, as <c>raft-torture retest</c> does. That takes seconds for each.</summary>
     /// <param name="makeSystem">Makes the system under test. Other processes call it, so it must use no variables of the test.</param>
     /// <param name="reproducers">The folder of the reproducers. A validation that fails leaves such a folder beside its report.</param>
@@ -44,7 +48,7 @@ public static class Torture
     /// <returns>The verdict. It is valid if each finding is fixed or expected, and unknown if the folder has no reproducer.</returns>
     /// <exception cref="PlanException">A reproducer is malformed, or the function uses variables of the test.</exception>
     public static Task<Verdict> RetestAsync(Func<ISystem> makeSystem, string reproducers, CancellationToken interrupt = default) =>
-        TestValidation.RunAsync(makeSystem, new Plan { Seed = 1 }, TimeSpan.FromMinutes(Retest.DefaultMinutes), reproducers, interrupt);
+        TestValidation.RunAsync(makeSystem, new Plan { Seed = 1 }, budget: null, reproducers, interrupt);
 
     /// <summary>Runs a plan against a system.</summary>
     /// <param name="system">The system under test. It is disposed with its cluster.</param>

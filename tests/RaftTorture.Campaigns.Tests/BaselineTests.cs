@@ -10,16 +10,18 @@ public class BaselineTests : ValidationFixture
 {
     private const string Older = "older";
 
+    private static readonly Reproducer Stale = new("stale-read", 1) { Method = Method.Run };
+
     [SetUp]
-    public void AddBaseline() => Campaign = PlanOf(120) with { Build = "new", Baseline = new("1.3", Older) };
+    public void AddBaseline() => Campaign = PlanOf(null) with { Build = "new", Baseline = new("1.3", Older) };
 
     [TestCase("F", "F", BaselineStatus.Open, Validity.Valid, 1)]
     [TestCase("ppF", "F", BaselineStatus.Open, Validity.Valid, 5)]
-    [TestCase("p", "F", BaselineStatus.Regression, Validity.Invalid, 8)]
-    [TestCase("p", "Fp", BaselineStatus.Regression, Validity.Invalid, 22)]
-    [TestCase("p", "p", BaselineStatus.NotReproduced, Validity.Unknown, 16)]
-    [TestCase("p", "Fppp", BaselineStatus.Undecided, Validity.Unknown, 24)]
-    [TestCase("u", "F", BaselineStatus.Undecided, Validity.Unknown, 4)]
+    [TestCase("p", "F", BaselineStatus.Regression, Validity.Invalid, 12)]
+    [TestCase("p", "Fp", BaselineStatus.Regression, Validity.Invalid, 30)]
+    [TestCase("p", "p", BaselineStatus.Unconfirmed, Validity.Unknown, 20)]
+    [TestCase("p", "Fppp", BaselineStatus.Unconfirmed, Validity.Unknown, 48)]
+    [TestCase("u", "F", BaselineStatus.Unconfirmed, Validity.Unknown, 4)]
     public async Task A_real_time_failure_is_replayed_on_the_baseline_first_and_then_on_both_builds(
         string baseline, string here, BaselineStatus status, Validity validity, int replays)
     {
@@ -51,40 +53,60 @@ public class BaselineTests : ValidationFixture
         Assert.That(outcome.Findings.Single().Baseline!.Status, Is.EqualTo(status));
     }
 
-    [TestCase(Older, 0)]
-    [TestCase("rebuilt", 1)]
-    public async Task An_open_bug_is_decided_once_for_each_baseline(string baseline, int comparisons)
+    [TestCase("F", BaselineStatus.Open)]
+    [TestCase("p", BaselineStatus.Regression)]
+    public async Task An_open_bug_needs_a_failure_on_the_baseline_in_every_validation(string tonight, BaselineStatus status)
     {
-        var script = Script(each => each is { Method: Method.Run, Seed: 1 }, "F", "F");
-        Record(await PlayAsync(script));
-        (Campaign, Played) = (Continue(Campaign with { Baseline = new("1.3", baseline) }), []);
+        Record(await PlayAsync(Script(each => each is { Method: Method.Run, Seed: 1 }, "F", "F")));
+        Campaign = Continue(Campaign, "new");
 
-        var outcome = await PlayAsync(script, "second");
+        var outcome = await PlayAsync(Script(each => each is { Method: Method.Run, Seed: 1 }, tonight, "F"), "second");
 
-        Assert.That((outcome.Findings.Single().IsAccepted, Played.Count(each => each.IsComparison)), Is.EqualTo((true, comparisons)));
+        Assert.That(outcome.Findings.Single().Baseline!.Status, Is.EqualTo(status));
+    }
+
+    [TestCase("F", Older, Validity.Valid)]
+    [TestCase("F", "another", Validity.Unknown)]
+    [TestCase("u", Older, Validity.Unknown)]
+    public async Task An_unconfirmed_failure_leaves_the_verdict_valid_only_if_this_baseline_has_had_its_symptom(
+        string lastNight, string baseline, Validity validity)
+    {
+        Record(await PlayAsync(Script(each => each is { Method: Method.Run, Seed: 1 }, lastNight, "F")));
+        Campaign = Continue(Campaign with { Baseline = new("1.3", baseline) });
+
+        var outcome = await PlayAsync(Script(each => each is { Method: Method.Run, Seed: not 1 }, "p", "p"), "second");
+
+        Assert.That((outcome.Findings.Single().Baseline!.Status, outcome.Validity), Is.EqualTo((BaselineStatus.Unconfirmed, validity)));
     }
 
     [Test]
-    public async Task The_replays_of_an_undecided_failure_add_up_over_nights()
+    public async Task A_comparison_that_the_budget_cuts_short_is_unknown_although_the_baseline_has_had_the_symptom()
     {
-        var (script, statuses) = (Script(each => each is { Method: Method.Run, Seed: 1 }, "p", "Fppp"), new List<BaselineStatus?>());
-        while (statuses.Count < 2)
-        {
-            Campaign = Continue(Campaign, "new");
-            var outcome = await PlayAsync(script, $"night-{statuses.Count}");
-            statuses.Add(outcome.Findings.SingleOrDefault()?.Baseline!.Status);
-            Record(outcome);
-        }
+        Record(await PlayAsync(Script(each => each is { Method: Method.Run, Seed: 1 }, "F", "F")));
+        Campaign = Continue(Retest.Create(Campaign with { RunsToEnd = false, BudgetMinutes = 1 }, [Stale], areNamed: true));
 
-        Assert.That(statuses, Is.EqualTo([BaselineStatus.Undecided, BaselineStatus.Regression]));
+        var outcome = await PlayAsync(Script(_ => true, "p", "F"), "second");
+
+        Assert.That((outcome.Findings.Single().Baseline!.IsFinal, outcome.Validity), Is.EqualTo((false, Validity.Unknown)));
+    }
+
+    [Test]
+    public async Task A_second_test_of_an_open_bug_is_compared_only_until_it_passes_here()
+    {
+        var outcome = await PlayAsync(each =>
+            each is { Method: Method.Run, Seed: 1 } or { Method: Method.Run, Seed: 2, Known: null } ? Found(each, Seen("stale-read")) : null);
+
+        Assert.That(Played.Count(each => each is { IsComparison: true, Seed: 2 }), Is.EqualTo(2));
+        Assert.That((outcome.Findings.Single().Baseline!.Status, outcome.Validity), Is.EqualTo((BaselineStatus.Open, Validity.Valid)));
     }
 
     [TestCase("F", "new", Validity.Valid)]
-    [TestCase("u", "new", Validity.Unknown)]
-    [TestCase("u", "newer", Validity.Valid)]
+    [TestCase("p", "new", Validity.Unknown)]
+    [TestCase("p", "newer", Validity.Valid)]
+    [TestCase("u", "new", Validity.Valid)]
     [TestCase(null, "new", Validity.Unknown)]
     [TestCase(null, "newer", Validity.Valid)]
-    public async Task A_night_that_misses_a_failure_of_the_same_build_is_valid_only_if_the_baseline_has_it(
+    public async Task A_night_that_misses_a_failure_of_the_same_build_is_unknown_if_that_build_was_blamed_for_it(
         string? baseline, string build, Validity validity)
     {
         Campaign = baseline is null ? Campaign with { Baseline = null } : Campaign;
@@ -109,7 +131,7 @@ public class BaselineTests : ValidationFixture
         });
 
         var compared = Played.Where(each => each.IsComparison).Select(each => (each.IsOnBaseline, each.Replays.Count));
-        Assert.That(compared.Where(each => !each.IsOnBaseline), Is.EqualTo(Enumerable.Repeat((false, 1), Replays.FewRuns)));
+        Assert.That(compared.Where(each => !each.IsOnBaseline), Is.EqualTo(Enumerable.Repeat((false, 1), 6)));
         Assert.That(compared.First(), Is.EqualTo((true, 2)));
         Assert.That(
             outcome.Findings.Select(each => (each.Id, each.Baseline!.Status)),
@@ -143,7 +165,7 @@ public class BaselineTests : ValidationFixture
     [TestCase(true, true, Validity.Unknown)]
     [TestCase(false, false, Validity.Unknown)]
     public async Task An_open_bug_excuses_an_activity_only_if_nothing_is_left_to_try_and_the_search_has_a_pass(
-        bool lackedTime, bool hasPass, Validity validity)
+        bool isUnfinished, bool hasPass, Validity validity)
     {
         var failed = new TestResult("walk/three", new TrialOutcome.Failed("lost", Harm.WrongData)) { Test = "t" };
         TestResult[] passes = hasPass ? [new(Hit.Name, new TrialOutcome.Passed())] : [];
@@ -151,7 +173,7 @@ public class BaselineTests : ValidationFixture
 
         var outcome = await PlayAsync(each => !each.IsSearch ? null : With(each, [Seen("lost")], tests) with
         {
-            Subjects = [new("walk/three", Validity.Invalid, "") { LackedTime = lackedTime }],
+            Subjects = [new("walk/three", Validity.Invalid, "") { IsUnfinished = isUnfinished }],
         });
 
         Assert.That((outcome.Findings.Single().IsAccepted, outcome.Validity), Is.EqualTo((true, validity)));
@@ -171,7 +193,7 @@ public class BaselineTests : ValidationFixture
     [TestCase("p", Validity.Invalid)]
     public async Task A_retest_with_a_baseline_fails_only_on_a_regression(string baseline, Validity validity)
     {
-        Campaign = Retest.Create(Campaign, [new("stale-read", 1) { Method = Method.Run }], areNamed: true);
+        Campaign = Retest.Create(Campaign, [Stale], areNamed: true);
 
         var outcome = await PlayAsync(Script(_ => true, baseline, "F"));
 
@@ -192,37 +214,31 @@ public class BaselineTests : ValidationFixture
         Assert.That(outcome.Validity == Validity.Invalid, Is.EqualTo(!isExpected));
     }
 
-    /// <summary>Each comparison goes on over twenty nights, or until it is decided. Both builds fail at the same rate.</summary>
     [Test]
-    public void Equal_builds_are_called_a_regression_in_under_2_percent_of_comparisons([Values(0.05, 0.1, 0.2, 0.3, 0.5, 0.8)] double rate)
+    public void Equal_builds_are_called_a_regression_in_under_4_of_1000_comparisons([Values(0.05, 0.1, 0.2, 0.3, 0.5, 0.8)] double rate) =>
+        Assert.That(ShareOfRegressions(here: rate, there: rate), Is.LessThan(0.004));
+
+    [Test]
+    public void A_regression_that_fails_half_of_its_replays_is_confirmed_in_95_percent_of_comparisons() =>
+        Assert.That(ShareOfRegressions(here: 0.5, there: 0), Is.GreaterThan(0.95));
+
+    /// <param name="here">The failure rate of the tested build.</param>
+    private static double ShareOfRegressions(double here, double there)
     {
-        const int comparisons = 2_000;
-        var (random, test) = (new Random(1), new Reproducer("stale-read", 1) { Method = Method.Run });
-        var key = test.Test;
-
-        var regressions = Enumerable.Range(0, comparisons).Count(_ => Compare() == BaselineStatus.Regression);
-
-        TestContext.Out.WriteLine($"{regressions} of {comparisons} at a rate of {rate}");
-        Assert.That(regressions, Is.InRange(0, (0.02 * comparisons) - 1));
+        var (random, key) = (new Random(1), Stale.Test);
+        return Enumerable.Range(0, 2_000).Average(_ => Compare() == BaselineStatus.Regression ? 1 : 0);
 
         BaselineStatus Compare()
         {
-            var (earlier, status) = ((IReadOnlyList<TestResult>)[], BaselineStatus.Undecided);
-            for (var night = 0; night < 20 && status is not (BaselineStatus.Open or BaselineStatus.Regression); night++)
+            var replays = new Replays([], [], "new", Older);
+            while (replays.NextBuild(key, Stale.Id) is { } build)
             {
-                var replays = new Replays(earlier, [], "new", Older);
-                while (replays.NextBuild(key, test.Id) is { } build)
-                {
-                    TrialOutcome outcome = random.NextDouble() < rate
-                        ? new TrialOutcome.Failed(test.Id, Harm.WrongData)
-                        : new TrialOutcome.Passed();
-                    replays = replays.With([new("", outcome) { Test = key, IsReplay = true, Build = build }]);
-                }
-
-                (earlier, status) = (Trend.Compact([.. earlier, .. replays.Current]), replays.Compare(key, test.Id).Status);
+                var fails = random.NextDouble() < (build == Older ? there : here);
+                TrialOutcome outcome = fails ? new TrialOutcome.Failed(Stale.Id, Harm.WrongData) : new TrialOutcome.Passed();
+                replays = replays.With([new("", outcome) { Test = key, IsReplay = true, Build = build }]);
             }
 
-            return status;
+            return replays.Compare(key, Stale.Id).Status;
         }
     }
 

@@ -92,7 +92,7 @@ public class CoverageInBrowserTests(int width) : ValidationFixture
     private static Task<string> FocusedAsync(IPage page) => page.EvaluateAsync<string>("document.activeElement.title");
 
     private static SubjectStatus Covering(string activity, params (string Key, ClassState State)[] classes) =>
-        Hit with { Name = activity, Classes = classes.ToDictionary(), LackedTime = classes.Any(each => each.State == ClassState.Open) };
+        Hit with { Name = activity, Classes = classes.ToDictionary() };
 
     /// <summary>Renders a validation with every activity, after one in which <c>majority</c> has passed.</summary>
     private async Task<string> SecondNightAsync()

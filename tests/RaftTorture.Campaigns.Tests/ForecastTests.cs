@@ -64,15 +64,16 @@ public class ForecastTests : ValidationFixture
         var subject = new ValidationSubject(new Plan { Seed = 1 }, system: null, plan => plan) { WhyNoLockstep = null };
         var report = new MethodReport(new(0, Validity.Valid) { Forecast = Limited }) { Habits = new() { IsMeasured = true, TickNs = 7 } };
         var (requests, printed) = (new List<MethodRequest>(), new List<Forecast>());
-        var cases = new ValidationCases(subject, directory, StartAsync) { Forecasted = printed.Add };
+        var cases = new ValidationCases(subject, directory, StartAsync);
         var search = PassedCheck.Ran! with { Method = Method.Fuzz, TimeLimitSeconds = 5 };
 
-        var first = await cases.PlayAsync(search, CancellationToken.None);
-        await cases.PlayAsync(search with { Number = 1, Method = Method.Rules }, CancellationToken.None);
+        await cases.CreateRun(printed.Add).ForecastAsync!(CancellationToken.None);
+        var first = await cases.RunAsync(search, CancellationToken.None);
+        await cases.RunAsync(search with { Number = 1, Method = Method.Rules }, CancellationToken.None);
 
         Assert.That(requests.Select(each => each.IsForecast), Is.EqualTo([true, false, false]));
         Assert.That(requests[1].Habits?.TickNs, Is.EqualTo(7));
-        Assert.That(first.Result!.Forecast, Is.SameAs(printed.Single()));
+        Assert.That(first.Forecast, Is.SameAs(printed.Single()));
 
         Task<string?> StartAsync(Plan plan, RunDirectory files, CancellationToken interrupt)
         {

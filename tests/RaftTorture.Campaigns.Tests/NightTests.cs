@@ -9,98 +9,52 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns.Tests;
 
-/// <summary>Tests how validations use their time, their cores and their shards, and what one night passes on to the next.</summary>
+/// <summary>Tests how validations use their time and their shards, and what one night passes on to the next.</summary>
 public class NightTests : ValidationFixture
 {
     private static readonly Shard[] Halves = [new(1, 2), new(2, 2)];
 
     [Test]
-    public void One_search_runs_for_four_hours_and_covers_more_classes_on_more_cores()
+    public async Task The_suite_has_each_activity_at_most_twice_and_a_longer_search_covers_more_classes()
     {
-        var covered = new List<int>();
-        foreach (var cores in new[] { 2, 4, 16 })
-        {
-            var night = new MemoryNight(FullPlanOf(240), cores) { EpisodeSeconds = 400 };
+        var (quick, suite) = await RunAsync(FullPlanOf(null) with { IsQuick = true });
+        var (_, searched) = await RunAsync(FullPlanOf(20));
 
-            var outcome = night.Run();
-
-            Assert.That((night.Search.Start, night.Search.End >= 240 * 60), Is.EqualTo((10, true)));
-            Assert.That(night.Episodes.Where(each => each.CountsSteps).CountBy(each => each.Activity).Count(e => e.Value > 1), Is.Zero);
-            Assert.That(night.Ended.Where(each => each.Case.Method == Method.Run).Select(each => each.Case.Seed), Is.Unique);
-            Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid), string.Join('\n', outcome.Reservations));
-            covered.Add(outcome.Coverage.Classes.Covered);
-        }
-
-        TestContext.Out.WriteLine($"classes on 2, 4 and 16 cores: {string.Join(", ", covered)}");
-        Assert.That(covered, Is.Ordered.And.Unique);
-    }
-
-    [Test]
-    public void The_search_starts_before_the_replays_of_known_findings_end()
-    {
-        var night = new MemoryNight(WithKnown(FullPlanOf(10), "wrong-data-after-restart"));
-
-        night.Run();
-
-        var (replays, rules) =
-            (night.Ended.Single(each => each.Case.Known is not null), night.Ended.First(e => e.Case.Method == Method.Rules));
-        Assert.That((night.Search.Start, replays.Start, replays.End, rules.Start), Is.EqualTo((10, 10, 210, 210)));
+        Assert.That(quick.Episodes.CountBy(each => each.Activity).Select(each => each.Value), Is.All.InRange(1, 2));
+        Assert.That((suite.Validity, searched.Validity), Is.EqualTo((Validity.Valid, Validity.Valid)));
+        Assert.That(searched.Coverage.Classes.Covered, Is.GreaterThan(suite.Coverage.Classes.Covered));
     }
 
     [TestCase(1, false)]
     [TestCase(0, true)]
-    public void The_search_compares_failures_with_an_expected_finding_only_after_its_replay_has_not_shown_a_fix(int passes, bool compares)
+    public async Task The_search_compares_failures_with_an_expected_finding_unless_its_replay_has_shown_a_fix(int passes, bool compares)
     {
-        const string id = "wrong-data-after-restart", other = "wrong-data-after-snapshot";
-        var schedule = new ValidationSchedule(
-            WithKnown(Expecting(id, other), id), Shard.Whole, [PassedCheck], () => TimeSpan.Zero)
-        {
-            ExtraSlots = 1,
-        };
-        var search = schedule.TakeNext([], limit: 1)!;
-        var replays = schedule.TakeNext([search], limit: 1)!;
-        Assert.That(schedule.OrdersFor([search, replays]).Explained, Is.EqualTo([other]));
+        const string id = "wrong-data-after-restart";
+        Campaign = WithKnown(Expecting(id), id);
 
-        schedule.Add(replays, Replayed(replays, passes));
+        await PlayAsync(each => each.Known is null ? null : Replayed(each, passes));
 
-        Assert.That(schedule.OrdersFor([search]).Explained.Contains(id), Is.EqualTo(compares));
+        Assert.That(Played.Single(each => each.IsSearch).Explained.Contains(id), Is.EqualTo(compares));
     }
 
     [Test]
-    public void An_inconclusive_real_time_test_is_repeated_alone_however_late_it_ends([Values(200, 400, 460)] int after)
+    public async Task A_resumed_search_keeps_its_coverage()
     {
-        var first = (int?)null;
-        var night = new MemoryNight(FullPlanOf(10)) { Play = Stall };
+        Campaign = FullPlanOf(40);
+        using var interrupt = new CancellationTokenSource();
+        var before = (await PlayAsync(Interrupted, interrupt: interrupt.Token)).Coverage.Classes;
 
-        var outcome = night.Run();
+        var after = (await PlayAsync(new MemoryNight().Play)).Coverage.Classes;
 
-        var repeat = night.Ended.Single(each => each.Case.IsRepeat);
-        Assert.That((repeat.Case.RetryOf, repeat.Start, repeat.End <= 618), Is.EqualTo((first, night.Search.End, true)));
-        Assert.That(outcome.Results[Method.Run].Inconclusive, Is.Empty);
+        Assert.That(Played.Last(each => each.IsSearch).Memory!.Values.Sum(each => each.Classes.Count), Is.EqualTo(before.All));
+        Assert.That((after.All, after.Earlier, after.Covered > before.Covered), Is.EqualTo((before.All, 0, true)));
 
-        CaseResult? Stall(CampaignCase each, int now)
+        CaseResult? Interrupted(CampaignCase each)
         {
-            if (each.Method != Method.Run || now < after || (first ??= each.Number) != (each.RetryOf ?? each.Number))
-                return null;
-            TrialOutcome result = each.IsRepeat ? new TrialOutcome.Passed() : new TrialOutcome.Inconclusive("overloaded");
-            return new(each.Number, each.IsRepeat ? Validity.Valid : Validity.Unknown) { Tests = [new("", result) { Trial = "stalled" }] };
+            if (each.IsSearch)
+                interrupt.Cancel();
+            return new MemoryNight().Play(each.IsSearch ? each with { TimeLimitSeconds = 100 } : each);
         }
-    }
-
-    [Test]
-    public void A_resumed_search_keeps_its_coverage_and_counts_no_steps_again()
-    {
-        var first = new MemoryNight(FullPlanOf(20));
-        var before = first.Run(interruptedAt: 400).Coverage;
-        var second = new MemoryNight(FullPlanOf(20)) { Journal = first.Journal };
-
-        var after = second.Run().Coverage;
-
-        Assert.That(before.Activities.Select(item => item.Counted), Has.None.Null);
-        Assert.That(second.Episodes.Where(each => each.CountsSteps), Is.Empty);
-        Assert.That(second.Episodes.Where(each => each.HasTargets).Take(20).Count(each => WasCovered(each, before)), Is.Zero);
-        Assert.That((after.Classes.All, after.Classes.Earlier), Is.EqualTo((before.Classes.All, 0)));
-        Assert.That((after.Classes.Covered > before.Classes.Covered, second.Search.End), Is.EqualTo((true, 800)).Or.EqualTo((true, 810)));
     }
 
     [Test]
@@ -127,12 +81,11 @@ public class NightTests : ValidationFixture
     }
 
     [Test]
-    public void A_short_night_keeps_the_total_of_the_classes_and_reports_those_of_earlier_nights_apart()
+    public async Task A_short_night_keeps_the_total_of_the_classes_and_reports_those_of_earlier_nights_apart()
     {
-        var first = Recorded(new MemoryNight(FullPlanOf(10)).Run());
-
-        var second = Recorded(new MemoryNight(Continue(FullPlanOf(1))).Run());
-        var third = new MemoryNight(Continue(FullPlanOf(1))).Run(interruptedAt: 5).Coverage.Classes;
+        var first = Recorded((await RunAsync(FullPlanOf(20))).Outcome);
+        var second = Recorded((await RunAsync(Continue(FullPlanOf(null) with { IsQuick = true }))).Outcome);
+        var third = new ValidationSummary(Continue(FullPlanOf(1)), Shard.Whole, new([], [], [])).Coverage.Classes;
 
         Assert.That(new[] { second.All, third.All }, Is.All.EqualTo(first.All));
         Assert.That(second.Covered + second.Earlier, Is.GreaterThanOrEqualTo(first.Covered));
@@ -141,13 +94,14 @@ public class NightTests : ValidationFixture
 
     [TestCase(true, 3)]
     [TestCase(false, 1)]
-    public void A_class_that_no_longer_occurs_is_forgotten_when_a_search_has_finished(bool lackedTime, int all)
+    public void A_class_that_no_longer_occurs_is_forgotten_when_a_search_has_finished(bool isUnfinished, int all)
     {
         var remembered = new Dictionary<string, IReadOnlyDictionary<string, int>>
         {
             [Hit.Name] = new Dictionary<string, int> { ["a"] = 1, ["b"] = 2, ["c"] = 0 },
         };
-        var item = Hit with { LackedTime = lackedTime, Classes = new Dictionary<string, ClassState> { ["a"] = ClassState.Covered } };
+        var states = new Dictionary<string, ClassState> { ["a"] = ClassState.Covered };
+        var item = Hit with { IsUnfinished = isUnfinished, Classes = states, Coverage = ClassCoverage.Count(states.Values) };
 
         var classes = new FaultClasses(remembered, [item]);
 
@@ -168,19 +122,20 @@ public class NightTests : ValidationFixture
     }
 
     [Test]
-    public void Two_shards_share_no_class_and_the_second_night_starts_with_new_ones()
+    public async Task Two_shards_share_no_class_and_the_second_night_starts_with_new_ones()
     {
-        var (first, merged) = RunShards(WithKnown(FullPlanOf(5), "crash-a", "crash-b"));
+        var (first, merged) = await RunShardsAsync(WithKnown(FullPlanOf(10), "crash-a", "crash-b"));
+        var (replayed, seeds) = (Played.SelectMany(each => each.Replays).ToList(), Played.ConvertAll(each => each.Seed));
         Record(merged);
 
-        var (second, _) = RunShards(Continue(FullPlanOf(5)));
+        var (second, _) = await RunShardsAsync(Continue(FullPlanOf(10)));
 
         Assert.That(first[0].Episodes.Select(each => each.Activity).Intersect(first[1].Episodes.Select(each => each.Activity)), Is.Empty);
-        Assert.That(first.Select(night => night.Ended.SelectMany(each => each.Case.Replays).Single().Id), Is.Unique);
+        Assert.That(replayed.Select(each => each.Id), Is.EqualTo(["crash-a", "crash-b"]));
         Assert.That(merged.Validity, Is.EqualTo(Validity.Valid), string.Join('\n', merged.Reservations));
-        Assert.That(second.Min(e => e.Search.Case.Seed), Is.GreaterThan(first.SelectMany(e => e.Ended).Max(each => each.Case.Seed)));
+        Assert.That(Played.Where(each => each.IsSearch).Skip(2).Select(each => each.Seed), Is.All.GreaterThan(seeds.Max()));
         Assert.That(second.Select(Repeated), Is.All.Zero);
-        Assert.That(RunShards(FullPlanOf(5) with { FirstSeed = 99 }).Nights.Select(Repeated), Is.All.GreaterThan(10));
+        Assert.That((await RunShardsAsync(FullPlanOf(10) with { FirstSeed = 99 })).Nights.Select(Repeated), Is.All.GreaterThan(10));
 
         // A cluster of four nodes gets only the faults that need it. They are few, so one night can cover all those of an activity.
         int Repeated(MemoryNight night) => night.Episodes.Where(each => each is { HasTargets: true, MinNodes: Episode.NodeCount })
@@ -188,25 +143,23 @@ public class NightTests : ValidationFixture
     }
 
     [Test]
-    public void A_merge_without_one_shard_loses_none_of_its_classes()
+    public async Task A_merge_without_one_shard_loses_none_of_its_classes()
     {
-        var before = Recorded(RunShards(FullPlanOf(5)).Merged);
-        var plan = Continue(FullPlanOf(5));
-        var only = new MemoryNight(plan, shard: Halves[0]);
-        only.Run();
+        var before = Recorded((await RunShardsAsync(FullPlanOf(10))).Merged);
+        var (_, only) = await RunAsync(Continue(FullPlanOf(10)), Halves[0]);
 
-        var merged = new ValidationSummary(plan, Shard.Whole, new(only.Journal, [], [])) { MissingShards = [Halves[1]] };
+        var merged = new ValidationSummary(only.Plan, Shard.Whole, new(only.Lines, [], [])) { MissingShards = [Halves[1]] };
 
-        var ages = Record(merged).Progress[plan.Name].ClassAges!.Values.SelectMany(each => each.Values).ToList();
+        var ages = Record(merged).Progress[only.Plan.Name].ClassAges!.Values.SelectMany(each => each.Values).ToList();
         Assert.That((merged.Validity, ages.Count), Is.EqualTo((Validity.Unknown, before.All)));
         Assert.That(ages.Count(age => age > 0), Is.GreaterThan(before.Covered));
     }
 
     [Test]
-    public void The_passes_of_one_shard_do_not_make_up_for_another_that_never_began_a_method(
+    public async Task The_passes_of_one_shard_do_not_make_up_for_another_that_never_began_a_method(
         [Values(Method.Rules, Method.Fuzz)] Method method)
     {
-        var (_, merged) = RunShards(FullPlanOf(5));
+        var (_, merged) = await RunShardsAsync(FullPlanOf(10));
         var journal = merged.Lines.Where(line => line.Ran!.Method != method || line.Ran.Part != Halves[1]);
 
         Assert.That(new ValidationSummary(merged.Plan, Shard.Whole, new([.. journal], [], [])).Validity, Is.EqualTo(Validity.Unknown));
@@ -224,13 +177,19 @@ public class NightTests : ValidationFixture
         ],
     };
 
-    private static (MemoryNight[] Nights, ValidationSummary Merged) RunShards(CampaignPlan plan)
+    private async Task<(MemoryNight Night, ValidationSummary Outcome)> RunAsync(CampaignPlan plan, Shard? shard = null)
     {
-        MemoryNight[] nights = [.. Halves.Select(shard => new MemoryNight(plan, shard: shard))];
-        Array.ForEach(nights, night => night.Run());
-        var lines = nights.SelectMany(night => night.Journal)
+        var night = new MemoryNight();
+        Campaign = plan;
+        return (night, await PlayAsync(night.Play, $"night-{Played.Count}", shard));
+    }
+
+    private async Task<(MemoryNight[] Nights, ValidationSummary Merged)> RunShardsAsync(CampaignPlan plan)
+    {
+        (MemoryNight Night, ValidationSummary Outcome)[] parts = [await RunAsync(plan, Halves[0]), await RunAsync(plan, Halves[1])];
+        var lines = parts.SelectMany(part => part.Outcome.Lines)
             .Select((line, n) => line with { Case = n, Ran = line.Ran! with { Number = n } });
-        return (nights, new(plan, Shard.Whole, new([.. lines], [], [])));
+        return ([.. parts.Select(part => part.Night)], new(plan, Shard.Whole, new([.. lines], [], [])));
     }
 
     private ClassCoverage Recorded(ValidationSummary night)

@@ -118,7 +118,7 @@ public class RealTimeReplayTests : ValidationFixture
 
     private async Task<RetestResult> RetestAsync(Reproducer known, RunRecord replay)
     {
-        Campaign = Retest.Create(Campaign with { BudgetMinutes = Retest.DefaultMinutes }, [known], areNamed: true);
+        Campaign = Retest.Create(Campaign with { RunsToEnd = true }, [known], areNamed: true);
         return (await PlayAsync(each => MethodRun.ResultOf(each, replay, [], isCutShort: false), "retest")).Retests.Single();
     }
 }

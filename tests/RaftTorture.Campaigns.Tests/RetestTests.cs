@@ -96,7 +96,7 @@ public class RetestTests : ValidationFixture
     [Test]
     public async Task A_retest_does_not_change_the_seeds_and_tried_faults_of_the_next_validation()
     {
-        var item = Hit with { LackedTime = true };
+        var item = Hit with { IsUnfinished = true };
         await ValidateAsync(
             e => e.Method == Method.Fuzz ? Found(e, Lost) with { Subjects = [item] } : null);
         var next = Continue(Campaign);
@@ -142,7 +142,7 @@ public class RetestTests : ValidationFixture
         var known = new Reproducer(Lost.Id, 1) { Method = Method.Fuzz, Rate = new(failures, 3), WantedPasses = 17 };
         var replays = new Replays([], [TestResult.OfReplay(known, new TrialOutcome.Passed(), 17)], build: null, baseline: null);
 
-        Assert.That(Retest.Decide(known with { IsSaved = isSaved }, replays, seen: null).Status, Is.EqualTo(status));
+        Assert.That(Retest.Decide(known with { IsSaved = isSaved }, replays, seen: null, Campaign).Status, Is.EqualTo(status));
     }
 
     [Test]
@@ -177,7 +177,7 @@ public class RetestTests : ValidationFixture
     private Task<ValidationSummary> RetestAsync(Func<CampaignCase, CaseResult?> play, bool areNamed = false, string? build = null)
     {
         var open = TrendFile.Read(TrendPath).Findings.Where(life => life.Stage != FindingTrend.Gone).Select(life => life.Reproducer!);
-        return RunAsync(Continue(Retest.Create(Campaign with { BudgetMinutes = Retest.DefaultMinutes }, [.. open], areNamed), build), play);
+        return RunAsync(Continue(Retest.Create(Campaign with { RunsToEnd = true }, [.. open], areNamed), build), play);
     }
 
     private async Task<ValidationSummary> RunAsync(CampaignPlan plan, Func<CampaignCase, CaseResult?> play)

@@ -94,7 +94,7 @@ public class TrendTests : ValidationFixture
             _ => $"\uFEFF{text.ReplaceLineEndings("\r\n")}",
         });
 
-        var next = TrendFile.Open(TrendPath).Continue(new() { Seeds = 1 });
+        var next = TrendFile.Read(TrendPath).Continue(new() { Seeds = 1 });
         TrendFile.Add(TrendPath, Campaigned(next, 3, id: null), Assert.Fail);
 
         Assert.That((next.FirstSeed, next.Known!.Count, TrendFile.Read(TrendPath).Nights.Count), Is.EqualTo((4, 1, nights + 1)));
@@ -124,7 +124,7 @@ public class TrendTests : ValidationFixture
 
         TrendFile.Add(TrendPath, Campaigned(new() { Seeds = 1 }, 3, id: null), warnings.Add);
 
-        Assert.That(() => TrendFile.Open(TrendPath), Throws.TypeOf<PlanException>());
+        Assert.That(() => TrendFile.DemandWritable(TrendPath), Throws.TypeOf<PlanException>());
         Assert.That(File.ReadAllBytes(TrendPath), Is.EqualTo(bytes));
         Assert.That(warnings, Has.Count.EqualTo(1));
     }

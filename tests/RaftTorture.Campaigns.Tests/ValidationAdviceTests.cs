@@ -11,11 +11,11 @@ namespace RaftTorture.Campaigns.Tests;
 public class ValidationAdviceTests : ValidationFixture
 {
     [Test]
-    public async Task Running_out_of_time_suggests_a_budget_based_on_the_pace_so_far()
+    public async Task Running_out_of_time_names_a_budget_for_the_suite()
     {
         var outcome = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, Held, Late("old-vote"), Late("majority")) : null);
 
-        Assert.That(outcome.Reservations.Single(), Does.EndWith("the time was up. Set --budget to about 30 minutes"));
+        Assert.That(outcome.Reservations.Single(), Does.EndWith("the time was up. Set --budget to about 20 minutes, or leave it out"));
     }
 
     [Test]
@@ -47,14 +47,6 @@ public class ValidationAdviceTests : ValidationFixture
 
         var estimates = Regex.Matches(FileOf(outcome, "summary.md"), @"about \d+ minutes").Select(each => each.Value);
         Assert.That(estimates.Distinct(), Has.One.Items);
-    }
-
-    [Test]
-    public async Task No_budget_is_estimated_if_no_test_has_finished()
-    {
-        var outcome = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, Late("old-vote")) : null);
-
-        Assert.That(outcome.Reservations.Single(), Does.EndWith("Set --budget to more than 10 minutes"));
     }
 
     [Test]
@@ -185,5 +177,5 @@ public class ValidationAdviceTests : ValidationFixture
 
     private static string TerminalOf(ValidationSummary outcome) => ValidationTerminal.Render(new(outcome, new()), "files");
 
-    private static SubjectStatus Late(string name) => new(name, Validity.Unknown, "the time limit was reached") { LackedTime = true };
+    private static SubjectStatus Late(string name) => new(name, Validity.Unknown, "the time limit was reached") { IsUnfinished = true };
 }

@@ -8,7 +8,7 @@ using RaftTorture.Scenarios.Plans;
 namespace RaftTorture.Campaigns.Tests;
 
 /// <summary>Runs a validation with one job on a fake clock. Each case has the result that the test supplies.</summary>
-/// <remarks>A case takes its whole time limit, except that the rules are done after ten minutes.</remarks>
+/// <remarks>A real-time test and the search take their whole time limit. The rules and the activities take 100 s each.</remarks>
 public abstract class ValidationFixture
 {
     private protected static readonly SubjectStatus Held = new("one-vote", Validity.Valid, "seen");
@@ -30,16 +30,24 @@ public abstract class ValidationFixture
     private protected List<CampaignCase> Played { get; set; } = null!;
     private protected CampaignPlan Campaign { get; set; } = null!;
 
+    private protected int SweepSeconds { get; set; }
+
+    private protected ICaseRunner? Shrinker { get; set; }
+
     [SetUp]
-    public void Create() => (Folder, Played, Campaign) = (Directory.CreateTempSubdirectory("raft-torture-validation-"), [], PlanOf(10));
+    public void Create()
+    {
+        (Folder, Played, Campaign) = (Directory.CreateTempSubdirectory("raft-torture-validation-"), [], PlanOf(10));
+        (SweepSeconds, Shrinker) = (100, null);
+    }
 
     [TearDown]
     public void Remove() => Folder.Delete(recursive: true);
 
     /// <summary>The plan owes only the rules and activities that its results name, so that a test need not script all of them.</summary>
-    private protected static CampaignPlan PlanOf(double minutes) => FullPlanOf(minutes) with { Subjects = null };
+    private protected static CampaignPlan PlanOf(double? minutes) => FullPlanOf(minutes) with { Subjects = null };
 
-    private protected static CampaignPlan FullPlanOf(double minutes) =>
+    private protected static CampaignPlan FullPlanOf(double? minutes) =>
         Validation.Create("test", "my.yaml", "netns", minutes, [Method.Check, Method.Rules, Method.Fuzz, Method.Run]);
 
     private protected static CampaignPlan Expecting(params string[] ids) =>
@@ -86,7 +94,7 @@ public abstract class ValidationFixture
 
     /// <summary>Returns the plan of the next night, which tests another build unless one is named.</summary>
     private protected CampaignPlan Continue(CampaignPlan plan, string? build = null) =>
-        TrendFile.Read(TrendPath).Continue(plan with { Build = build ?? $"build-{++_campaigns}" });
+        TrendFile.Read(TrendPath, plan).Continue(plan with { Build = build ?? $"build-{++_campaigns}" });
 
     private protected Trend Record(ValidationSummary night) =>
         TrendFile.Add(TrendPath, night with { Began = [DateTimeOffset.UnixEpoch.AddDays(++_campaigns)] }, Assert.Fail);
@@ -97,8 +105,13 @@ public abstract class ValidationFixture
     {
         var directory = CampaignDirectory.At(
             Path.Combine(Folder.FullName, name), new(Campaign, "", shard ?? Shard.Whole) { Fingerprint = Campaign.Build });
+        directory.Resume(Campaign);
         var seconds = 0;
-        var player = new ScriptedPlayer((each, _) =>
+        var run = new ValidationRun(directory, RunAsync) { Clock = () => TimeSpan.FromSeconds(seconds), Shrinker = Shrinker };
+        await run.RunAsync(interrupt);
+        return new(directory.Identity.Plan, directory.Identity.Shard, directory.Journal());
+
+        Task<CaseResult> RunAsync(CampaignCase each, CancellationToken _)
         {
             Played.Add(each);
             var result = play(each) ?? each.Method switch
@@ -110,17 +123,11 @@ public abstract class ValidationFixture
                 _ => ScriptedPlayer.Valid(each),
             };
             var taken = each.Method == Method.Check || each is { IsSweep: true, Known: not null } ? 0
-                : Math.Min(each.TimeLimitSeconds!.Value, each.Method is Method.Rules ? 600 : int.MaxValue);
+                : Math.Max(each.TimeLimitSeconds ?? 0, each.IsSweep ? SweepSeconds : 0);
             seconds += taken;
-            return MethodRun.ForBuild(
-                each, result with { Seconds = taken }, each.IsOnBaseline ? Campaign.Baseline!.Fingerprint : Campaign.Build);
-        });
-        var run = new CampaignRun(directory.Identity.Plan, directory.Identity.Shard, directory, _ => player, _ => { })
-        {
-            Clock = () => TimeSpan.FromSeconds(seconds),
-        };
-        await run.PlayAsync(interrupt);
-        return new(directory.Identity.Plan, directory.Identity.Shard, directory.Journal());
+            var build = each.IsOnBaseline ? Campaign.Baseline!.Fingerprint : Campaign.Build;
+            return Task.FromResult(MethodRun.ForBuild(each, result with { Seconds = taken }, build));
+        }
     }
 
     private static CaseResult PassedAs(CampaignCase each) => ScriptedPlayer.Valid(each) with { Ran = each };

@@ -16,52 +16,38 @@ public class ValidationOperationTests : ValidationFixture
     };
 
     [Test]
-    public void Operations_with_their_own_slot_run_one_at_a_time_and_delay_nothing()
-    {
-        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [PassedCheck], () => TimeSpan.Zero)
-        {
-            ExtraSlots = 2,
-        };
-        var running = new List<CampaignCase>();
-
-        while (schedule.TakeNext(running, limit: 1) is { } next)
-            running.Add(next);
-        schedule.Add(running[1], new(running[1].Number, Validity.Valid) { Seconds = 200 });
-
-        Assert.That(running.Select(each => each.Method), Is.EqualTo([Method.Fuzz, Method.Operations, Method.Rules]));
-        Assert.That(schedule.TakeNext([running[0], running[2]], limit: 1)?.Operation, Is.EqualTo("single-node"));
-    }
-
-    [Test]
-    public void A_failed_operation_is_compared_with_the_baseline_in_the_slot_of_the_operations()
+    public async Task A_failed_operation_is_compared_with_the_baseline_before_the_next_test()
     {
         Campaign = Campaign with { Baseline = new("1.3", "older") };
-        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [PassedCheck], () => TimeSpan.Zero) { ExtraSlots = 2 };
-        var (search, next) = (schedule.TakeNext([], limit: 1)!, schedule.TakeNext([PassedCheck.Ran! with { Method = Method.Fuzz }], 1)!);
-        var rules = schedule.TakeNext([search, next], limit: 1)!;
 
-        for (; next.Operation is not null; next = schedule.TakeNext([search, rules], limit: 1)!)
-            schedule.Add(next, next.Operation == "single-node" ? Found(next, Seen("single-node-wrong-data")) : ScriptedPlayer.Valid(next));
+        await PlayAsync(each => each.Operation == "single-node" ? Found(each, Seen("single-node-wrong-data")) : null);
 
+        var next = Played.SkipWhile(each => each.Operation != "single-node").ElementAt(1);
         Assert.That((next.IsOnBaseline, next.Known?.Id), Is.EqualTo((true, "single-node-wrong-data")));
     }
 
-    [TestCase(30, null, Validity.Valid)]
-    [TestCase(10, null, Validity.Unknown)]
-    [TestCase(10, "operations", Validity.Valid)]
-    public async Task An_operation_test_for_which_no_time_is_left_makes_the_verdict_unknown(double minutes, string? gap, Validity validity)
+    [TestCase(2, Validity.Valid)]
+    [TestCase(3, Validity.Unknown)]
+    public async Task An_operation_whose_cluster_does_not_start_gets_three_attempts(int failures, Validity validity)
     {
-        var gaps = new[] { gap }.OfType<string>().ToDictionary(name => name, _ => "slow");
-        Campaign = Campaign with
-        {
-            BudgetMinutes = minutes,
-            Subjects = [.. OperationTest.Names],
-            Expected = Expectations.None with { Gaps = gaps },
-        };
+        Campaign = Campaign with { RunsToEnd = true, Subjects = [.. OperationTest.Names] };
+        var missed = new TestResult("graceful-restart", new TrialOutcome.NotTriggered("no start"));
+
+        var outcome = await PlayAsync(
+            each => each.Operation == missed.Subject && failures-- > 0 ? new(each.Number, Validity.Unknown) { Tests = [missed] } : null);
+
+        Assert.That((Played.Count(each => each.Operation == missed.Subject), outcome.Validity), Is.EqualTo((3, validity)));
+    }
+
+    [TestCase(30, Validity.Valid)]
+    [TestCase(3, Validity.Unknown)]
+    public async Task An_operation_test_for_which_no_time_is_left_makes_the_verdict_unknown(double minutes, Validity validity)
+    {
+        Campaign = Campaign with { BudgetMinutes = minutes, Subjects = [.. OperationTest.Names] };
 
         var outcome = await PlayAsync(_ => null);
 
-        Assert.That(Played.Skip(1).Take(2).Select(each => each.Method), Is.EqualTo([Method.Rules, Method.Operations]));
+        Assert.That(outcome.Coverage.Operations.Any(each => each.IsUnfinished), Is.EqualTo(validity == Validity.Unknown));
         Assert.That(Played.Select(each => each.Operation), Has.None.AnyOf("upgrade", "downgrade"));
         Assert.That(outcome.Validity, Is.EqualTo(validity));
     }
@@ -71,6 +57,7 @@ public class ValidationOperationTests : ValidationFixture
     [TestCase("operations", Validity.Valid)]
     public async Task An_inconclusive_operation_is_repeated_and_then_needs_an_expected_gap(string gap, Validity validity)
     {
+        Campaign = Campaign with { RunsToEnd = true };
         Campaign = Campaign with { Expected = Expectations.None with { Gaps = new Dictionary<string, string> { [gap] = "slow" } } };
         var stalled = new TestResult("graceful-restart", new TrialOutcome.Inconclusive("overloaded"));
 

@@ -1,18 +1,16 @@
-using System.Text.Json;
 using System.Xml.Linq;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Methods;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
-using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns.Tests;
 
 /// <summary>
-/// Tests the schedule and the report of a validation. <see cref="ValidationVerdictTests"/> tests what decides its exit code.
+/// Tests the cases and the report of a validation. <see cref="ValidationVerdictTests"/> tests what decides its exit code.
 /// </summary>
 public class ValidationTests : ValidationFixture
 {
@@ -22,7 +20,7 @@ public class ValidationTests : ValidationFixture
         var outcome = await PlayAsync(_ => null);
 
         Assert.That(Played.Select(each => each.Method).Distinct(), Is.EqualTo([Method.Check, Method.Rules, Method.Run, Method.Fuzz]));
-        Assert.That(Played.Sum(each => each.Method == Method.Check ? 0 : each.TimeLimitSeconds), Is.InRange(600, 618));
+        Assert.That(Played.Sum(each => each.Method == Method.Check ? 0 : each.TimeLimitSeconds), Is.InRange(350, 510));
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
         Assert.That(outcome.Summary, Does.Match(
             @"^no finding; 1 rule and \d tests passed$"));
@@ -105,21 +103,6 @@ public class ValidationTests : ValidationFixture
         Assert.That(outcome.Validity, Is.EqualTo(expected));
     }
 
-    [TestCase(5, 2)]
-    [TestCase(120, 4)]
-    public void A_search_continues_after_every_harness_failure_that_follows_real_work(int seconds, int attempts)
-    {
-        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [PassedCheck], () => TimeSpan.Zero) { ExtraSlots = 1 };
-
-        while (Played.Count < 4 && schedule.TakeNext([], limit: 2) is { Method: Method.Fuzz } search)
-        {
-            Played.Add(search);
-            schedule.Add(search, new(search.Number, Validity.Unknown) { IsHarnessFailure = true, Seconds = seconds });
-        }
-
-        Assert.That(Played, Has.Count.EqualTo(attempts));
-    }
-
     [Test]
     public async Task Nodes_that_do_not_start_in_lockstep_make_the_verdict_unknown()
     {
@@ -131,31 +114,27 @@ public class ValidationTests : ValidationFixture
     }
 
     [Test]
-    public void The_running_search_is_told_the_findings_of_the_rules()
+    public async Task The_search_is_told_the_findings_of_the_rules()
     {
-        var schedule = SideBySide(() => TimeSpan.Zero);
-        var (rules, search) = BeginSweeps(schedule);
+        await PlayAsync(each => each.Method == Method.Rules ? Found(each, Broken("durable-vote", "a")) : null);
 
-        schedule.Add(rules, Found(rules, Broken("durable-vote", "a")));
-
-        Assert.That(schedule.OrdersFor([search]).Explained, Is.EqualTo(["durable-vote"]));
-        Assert.That(schedule.OrdersFor([search]).HasFailed, Is.True);
+        Assert.That(Played.Single(each => each.IsSearch).Explained, Is.EqualTo(["durable-vote"]));
     }
 
     [TestCase(true)]
     [TestCase(false)]
-    public async Task The_next_validation_skips_tried_faults_until_all_have_been_tried(bool lackedTime)
+    public async Task The_next_validation_skips_tried_faults_until_all_have_been_tried(bool hasClassesLeft)
     {
         string[] pairs = ["lost at message 12", "lost at repeat 1", "power-cut at disk 2", "power-cut at end"];
         string[] tried = [.. pairs.Select(pair => $"{Hit.Name}: {pair}")];
-        var item = Hit with { Tried = tried, LackedTime = lackedTime };
+        var item = Hit with { Tried = tried, Coverage = new(Covered: hasClassesLeft ? 1 : 20, NotTriggered: 0, All: 20) };
         var first = await PlayAsync(each => each.Method == Method.Fuzz ? Tested(each, item) : null);
         Record(first);
         (Campaign, Played) = (Continue(Campaign), []);
 
         await PlayAsync(_ => null, "second");
 
-        Assert.That(Played.First(each => each.Method == Method.Fuzz).Tried, Is.EqualTo(lackedTime ? tried : []));
+        Assert.That(Played.First(each => each.Method == Method.Fuzz).Tried, Is.EqualTo(hasClassesLeft ? tried : []));
     }
 
     [Test]
@@ -171,131 +150,15 @@ public class ValidationTests : ValidationFixture
     }
 
     [Test]
-    public void The_fuzz_search_starts_with_the_rules_after_target_check_and_gets_the_whole_budget()
-    {
-        var schedule = SideBySide(() => TimeSpan.Zero);
-        var check = schedule.TakeNext([], limit: 3)!;
-        Assert.That(schedule.TakeNext([check], limit: 3), Is.Null);
-        schedule.Add(check, ScriptedPlayer.Valid(check));
-
-        var search = schedule.TakeNext([], limit: 3)!;
-        var rules = schedule.TakeNext([search], limit: 3)!;
-
-        Assert.That((rules.Method, search.Method, search.TimeLimitSeconds), Is.EqualTo((Method.Rules, Method.Fuzz, 612)));
-        Assert.That(schedule.TakeNext([rules, search], limit: 3), Is.Null);
-    }
-
-    [TestCase(Validity.Valid, "Rules Run Run Run Run")]
-    [TestCase(Validity.Unknown, "Rules Run Rules Rules Run")]
-    public void Undecided_rules_are_retried_twice_after_the_first_run(Validity rule, string order)
-    {
-        var schedule = SideBySide(() => TimeSpan.Zero);
-        var ((next, search), methods) = (BeginSweeps(schedule), new List<Method?>());
-
-        for (; methods.Count < 5; methods.Add(next.Method), next = schedule.TakeNext([search], limit: 1)!)
-            schedule.Add(next, next.Method == Method.Run ? ScriptedPlayer.Valid(next) : Tested(next, Held with { Validity = rule }));
-
-        Assert.That(string.Join(' ', methods), Is.EqualTo(order));
-    }
-
-    [Test]
-    public void Slow_rule_tests_pause_for_a_real_time_run_and_then_continue_without_repeating_passed_cases()
-    {
-        var now = TimeSpan.Zero;
-        var schedule = SideBySide(() => now);
-        var (rules, search) = BeginSweeps(schedule);
-        var pass = new TestResult("up-to-date", new TrialOutcome.Passed()) { Trial = "a shorter log" };
-        schedule.Add(rules, new(rules.Number, Validity.Unknown) { Tests = [pass], Subjects = [Late("up-to-date")] });
-        var run = schedule.TakeNext([search], limit: 1)!;
-        schedule.Add(run, ScriptedPlayer.Valid(run));
-        now = TimeSpan.FromSeconds(400);
-
-        var rest = schedule.TakeNext([search], limit: 1)!;
-
-        Assert.That((rules.TimeLimitSeconds, run.Method, rest.TimeLimitSeconds), Is.EqualTo((270, Method.Run, 200)));
-        Assert.That(rest.Passed, Is.EqualTo([pass]));
-    }
-
-    [Test]
-    public async Task The_next_validation_defers_tried_rules_and_situations_but_reuses_no_result()
+    public async Task The_next_validation_defers_tried_situations()
     {
         SituationCoverage[] situations = [new("deposed leader", 1, 1, [], null), new("longer old log", 0, 0, [], Coverage.NoTurn)];
-        var first = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, Held, Late("first-read"))
-            : each.Method == Method.Run ? ScriptedPlayer.Valid(each) with { Coverage = [.. situations] } : null);
-        Record(first);
+        Record(await PlayAsync(each => each.Method == Method.Run ? ScriptedPlayer.Valid(each) with { Coverage = [.. situations] } : null));
         (Campaign, Played) = (Continue(Campaign), []);
 
-        var second = await PlayAsync(
-            each => each.Method == Method.Rules ? Tested(each, Late(Held.Name), Held with { Name = "first-read" }) : null, "second");
+        await PlayAsync(_ => null, "second");
 
-        Assert.That(Played.First(each => each.Method == Method.Rules).Tried, Is.EqualTo([Held.Name]));
         Assert.That(Played.First(each => each.Method == Method.Run).Tried, Is.EqualTo(["deposed leader"]));
-        Assert.That(second.Validity, Is.EqualTo(Validity.Unknown));
-    }
-
-    [TestCase(450, 60)]
-    [TestCase(451, null)]
-    public void A_further_run_begins_only_if_it_could_be_repeated(int elapsed, int? seconds)
-    {
-        var now = TimeSpan.Zero;
-        var schedule = SideBySide(() => now);
-        var search = PassRulesAndRuns(schedule, runs: 1);
-        now = TimeSpan.FromSeconds(elapsed);
-
-        Assert.That(schedule.TakeNext([search], limit: 1)?.TimeLimitSeconds, Is.EqualTo(seconds));
-    }
-
-    [TestCase(6, Method.Run)]
-    [TestCase(7, null)]
-    public void Real_time_runs_are_limited_to_one_at_a_time_once_they_set_up_no_new_situation(int runs, Method? second)
-    {
-        var schedule = SideBySide(() => TimeSpan.Zero);
-        var search = PassRulesAndRuns(schedule, runs);
-
-        var run = schedule.TakeNext([search], limit: 2)!;
-
-        Assert.That((run.Method, schedule.TakeNext([search, run], limit: 2)?.Method), Is.EqualTo((Method.Run, second)));
-    }
-
-    [TestCase(1, 27)]
-    [TestCase(10, 270)]
-    [TestCase(240, 6480)]
-    public async Task With_one_job_the_rules_end_in_the_first_half_of_the_budget(double minutes, int seconds)
-    {
-        Campaign = PlanOf(minutes);
-
-        await PlayAsync(_ => null);
-
-        Assert.That(Played.First(each => each.Method == Method.Rules).TimeLimitSeconds, Is.EqualTo(seconds));
-    }
-
-    [TestCase(Validity.Valid, "Rules Run Run Fuzz")]
-    [TestCase(Validity.Unknown, "Rules Run Rules Fuzz")]
-    public void With_one_job_undecided_rules_are_retried_before_another_real_time_run_and_the_search_comes_last(Validity rule, string order)
-    {
-        var (now, methods) = (0, new List<Method?>());
-        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [PassedCheck], () => TimeSpan.FromSeconds(now));
-
-        for (; schedule.TakeNext([], limit: 1) is { } next; methods.Add(next.Method))
-        {
-            now += next.Method == Method.Fuzz ? next.TimeLimitSeconds!.Value : methods.Count == 2 ? 200 : 100;
-            schedule.Add(next, next.Method == Method.Rules ? Tested(next, Held with { Validity = rule }) : ScriptedPlayer.Valid(next));
-        }
-
-        Assert.That(string.Join(' ', methods), Is.EqualTo(order));
-    }
-
-    [TestCase(600, false)]
-    [TestCase(603, true)]
-    public void A_case_is_stopped_soon_after_the_budget_is_used_up(int seconds, bool mustEnd)
-    {
-        var now = TimeSpan.Zero;
-        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => now);
-        var first = schedule.TakeNext([], limit: 1)!;
-
-        now = TimeSpan.FromSeconds(seconds);
-
-        Assert.That(schedule.MustEnd(first), Is.EqualTo(mustEnd));
     }
 
     [TestCase("durable-vote", Validity.Valid)]
@@ -388,14 +251,13 @@ public class ValidationTests : ValidationFixture
 
         var again = Played.Where(each => each.Method == Method.Rules).ElementAt(1);
         Assert.That(again.Rules, Is.EqualTo(["figure-8"]));
-        Assert.That(again.TimeLimitSeconds, Is.EqualTo(60));
         Assert.That(outcome.Validity, Is.EqualTo(expected));
     }
 
     [Test]
     public async Task Runs_that_are_all_undecided_make_the_verdict_unknown()
     {
-        Campaign = PlanOf(15);
+        Campaign = PlanOf(null) with { IsQuick = true };
 
         var outcome = await PlayAsync(
             each => each.Method == Method.Run ? new(each.Number, Validity.Unknown) { Sentence = "no kill" } : null);
@@ -427,18 +289,6 @@ public class ValidationTests : ValidationFixture
     }
 
     [Test]
-    public async Task A_resumed_validation_repeats_nothing_and_has_only_the_rest_of_its_budget()
-    {
-        Assert.That(() => PlayAsync(each => each.Method == Method.Fuzz ? throw new OperationCanceledException() : null), Throws.Exception);
-        Played.Clear();
-
-        await PlayAsync(_ => null);
-
-        Assert.That(Played[0].Method, Is.EqualTo(Method.Fuzz));
-        Assert.That(Played.Sum(each => each.TimeLimitSeconds), Is.InRange(270, 300));
-    }
-
-    [Test]
     public async Task A_case_that_was_interrupted_after_a_finding_runs_again_and_keeps_it()
     {
         using var interrupt = new CancellationTokenSource();
@@ -447,7 +297,7 @@ public class ValidationTests : ValidationFixture
 
         var outcome = await PlayAsync(_ => null);
 
-        Assert.That(Played[0].Method, Is.EqualTo(Method.Rules));
+        Assert.That(Played.Where(each => each.Known is null).Select(each => each.Method), Does.Contain(Method.Rules));
         Assert.That(outcome.Summary, Does.StartWith("1 finding; 1 rule and"));
 
         CaseResult Interrupted(CampaignCase each)
@@ -546,53 +396,24 @@ public class ValidationTests : ValidationFixture
         var subject = new ValidationSubject(new Plan { Seed = 1 }, system: null, plan => plan);
         var cases = new ValidationCases(subject, directory, (_, _, _) => Task.FromResult(problem));
 
-        var (result, _) = await cases.PlayAsync(
+        var result = await cases.RunAsync(
             new(0, "local", "reference", null, null, 1) { Method = Method.Run, TimeLimitSeconds = 5 }, CancellationToken.None);
 
         Assert.That(
-            (result!.Validity, result.IsHarnessFailure, result.Sentence),
+            (result.Validity, result.IsHarnessFailure, result.Sentence),
             Is.EqualTo((Validity.Unknown, true, problem ?? "it left no result")));
     }
 
-    [TestCase(0, "it was interrupted")]
-    [TestCase(60, "the time was up; increase --budget")]
-    public async Task A_case_that_is_ended_before_it_has_a_result_is_no_failed_process(int minutes, string sentence)
+    [Test]
+    public async Task A_case_that_is_ended_before_it_has_a_result_is_no_failed_process()
     {
         var directory = CampaignDirectory.At(Folder.FullName, new(Campaign, "", Shard.Whole));
         var subject = new ValidationSubject(new Plan { Seed = 1 }, system: null, plan => plan) { WhyNoLockstep = null };
         var cases = new ValidationCases(subject, directory, (_, _, _) => Task.FromResult<string?>("its process failed: interrupted"));
-        var rules = PassedCheck.Ran! with { Method = Method.Rules, TimeLimitSeconds = 5 };
-        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => TimeSpan.FromMinutes(minutes));
 
-        var (result, _) = await cases.PlayAsync(rules, new CancellationToken(canceled: true));
+        var result = await cases.RunAsync(PassedCheck.Ran! with { Method = Method.Rules }, new CancellationToken(canceled: true));
 
-        Assert.That(schedule.Add(rules, result!).Sentence, Is.EqualTo(sentence));
-    }
-
-    [TestCase(0.05, 2)]
-    [TestCase(1e6, 1)]
-    public async Task An_operation_test_waits_for_the_rules_only_if_the_machine_is_too_small(double startSeconds, int startedBesideRules)
-    {
-        var directory = CampaignDirectory.At(Folder.FullName, new(Campaign, "", Shard.Whole));
-        var subject = new ValidationSubject(new Plan { Seed = 1 }, system: null, plan => plan) { WhyNoLockstep = null };
-        var report = new MethodReport(new(0, Validity.Valid)) { Habits = new() { IsMeasured = true, Cost = new(startSeconds, 0.002) } };
-        var started = 0;
-        var cases = new ValidationCases(subject, directory, (_, files, _) =>
-        {
-            started++;
-            File.WriteAllText(Path.Combine(files.Path, "method-result.json"), JsonSerializer.Serialize(report, RunJson.Line));
-            return Task.FromResult<string?>(null);
-        });
-        var search = PassedCheck.Ran! with { Method = Method.Fuzz, TimeLimitSeconds = 5 };
-        await cases.PlayAsync(search, CancellationToken.None);
-        cases.Follow(new() { HasTwoSweeps = true });
-
-        var operation = cases.PlayAsync(search with { Method = Method.Operations, Operation = "single-node" }, CancellationToken.None);
-
-        Assert.That(started, Is.EqualTo(startedBesideRules));
-        cases.Follow(new());
-        await operation;
-        Assert.That(started, Is.EqualTo(2));
+        Assert.That((result.IsInterrupted, result.IsHarnessFailure), Is.EqualTo((true, false)));
     }
 
     [Test]
@@ -620,27 +441,5 @@ public class ValidationTests : ValidationFixture
         Assert.That(Played.Select(each => each.Method), Does.Contain(Method.Run));
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Unknown));
         Assert.That(outcome.Reservations.Single(), Does.Contain("large value: no answer"));
-    }
-
-    private static SubjectStatus Late(string rule) => new(rule, Validity.Unknown, "the time was up") { LackedTime = true };
-
-    private ValidationSchedule SideBySide(Func<TimeSpan> clock) => new(Campaign, Shard.Whole, [], clock) { ExtraSlots = 1 };
-
-    private static (CampaignCase Rules, CampaignCase Search) BeginSweeps(ValidationSchedule schedule)
-    {
-        var check = schedule.TakeNext([], limit: 1)!;
-        schedule.Add(check, ScriptedPlayer.Valid(check));
-        var search = schedule.TakeNext([], limit: 1)!;
-        return (schedule.TakeNext([search], limit: 1)!, search);
-    }
-
-    /// <returns>The search, which is still running.</returns>
-    private static CampaignCase PassRulesAndRuns(ValidationSchedule schedule, int runs)
-    {
-        var (rules, search) = BeginSweeps(schedule);
-        schedule.Add(rules, Tested(rules, Held));
-        foreach (var run in Enumerable.Range(0, runs).Select(_ => schedule.TakeNext([search], limit: 1)!))
-            schedule.Add(run, ScriptedPlayer.Valid(run));
-        return search;
     }
 }

@@ -7,34 +7,21 @@ public sealed class ClusterAdmissionTests
 {
     private static readonly MachineCapacity TwoCores = new(2, 16L << 30);
 
-    [TestCase(0, 0, 4, 2, 4, Description = "not measured yet")]
-    [TestCase(0.05, 0.002, 4, 2, 4, Description = "like etcd")]
-    [TestCase(1.2, 0.004, 2, 1, 3, Description = "like DotNext")]
-    [TestCase(10, 0.02, 2, 0, 3, Description = "like RabbitMQ")]
-    public void Expensive_nodes_get_fewer_clusters(double startSeconds, double stepSeconds, int rules, int beside, int alone)
-    {
-        var admission = new ClusterAdmission(TwoCores, new(startSeconds, stepSeconds));
-
-        Assert.That((admission.RulesBesideSearch, admission.SearchBesideRules, admission.Alone), Is.EqualTo((rules, beside, alone)));
-    }
+    [TestCase(0, 0, 4, Description = "not measured yet")]
+    [TestCase(0.05, 0.002, 4, Description = "like etcd")]
+    [TestCase(1.2, 0.004, 3, Description = "like DotNext")]
+    [TestCase(10, 0.02, 3, Description = "like RabbitMQ")]
+    public void Expensive_nodes_get_fewer_clusters(double startSeconds, double stepSeconds, int clusters) =>
+        Assert.That(new ClusterAdmission(TwoCores, new(startSeconds, stepSeconds)).Limit(isBesideRuns: false), Is.EqualTo(clusters));
 
     [TestCase(0.05, 4)]
     [TestCase(2, 2)]
     public void The_search_leaves_room_for_a_real_time_test_of_expensive_nodes(double startSeconds, int clusters) =>
-        Assert.That(new ClusterAdmission(TwoCores, new(startSeconds, 0.002)).SearchBesideRuns, Is.EqualTo(clusters));
+        Assert.That(new ClusterAdmission(TwoCores, new(startSeconds, 0.002)).Limit(isBesideRuns: true), Is.EqualTo(clusters));
 
     [Test]
     public void More_cores_admit_more_expensive_clusters() =>
-        Assert.That(new ClusterAdmission(new(16, 64L << 30), new(3, 0.01)).Alone, Is.EqualTo(17));
-
-    [TestCase(true, true, null, 2)]
-    [TestCase(true, true, 5, 3)]
-    [TestCase(true, false, null, 4)]
-    [TestCase(false, true, null, 4)]
-    [TestCase(false, true, 5, 5)]
-    public void The_search_makes_room_while_another_sweep_runs(bool isSearch, bool hasTwoSweeps, int? jobs, int clusters) => Assert.That(
-        new ClusterAdmission(TwoCores, new(0.05, 0.002)).LimitFor(isSearch, new() { HasTwoSweeps = hasTwoSweeps }, jobs),
-        Is.EqualTo(clusters));
+        Assert.That(new ClusterAdmission(new(16, 64L << 30), new(3, 0.01)).Limit(isBesideRuns: false), Is.EqualTo(17));
 
     [TestCase(1, false, false, false)]
     [TestCase(1, true, false, true)]

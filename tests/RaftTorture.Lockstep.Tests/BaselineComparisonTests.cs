@@ -21,20 +21,20 @@ internal sealed class BaselineComparisonTests
     /// </remarks>
     [TestCase("F", "F", BaselineStatus.Open, 1)]
     [TestCase("ppF", "F", BaselineStatus.Open, 5)]
-    [TestCase("p", "F", BaselineStatus.Regression, 8)]
-    [TestCase("p", "Fp", BaselineStatus.Regression, 22)]
-    [TestCase("p", "p", BaselineStatus.NotReproduced, 16)]
-    [TestCase("p", "Fpppppppppppp", BaselineStatus.Undecided, 24)]
-    [TestCase("p", "Fppp", BaselineStatus.Undecided, 24)]
-    [TestCase("n", "F", BaselineStatus.Undecided, 4)]
-    [TestCase("O", "F", BaselineStatus.Undecided, 4)]
+    [TestCase("p", "F", BaselineStatus.Regression, 12)]
+    [TestCase("p", "Fp", BaselineStatus.Regression, 30)]
+    [TestCase("p", "p", BaselineStatus.Unconfirmed, 20)]
+    [TestCase("p", "Fppp", BaselineStatus.Unconfirmed, 48)]
+    [TestCase("p", "n", BaselineStatus.Unconfirmed, 11)]
+    [TestCase("n", "F", BaselineStatus.Unconfirmed, 4)]
+    [TestCase("O", "F", BaselineStatus.Unconfirmed, 4)]
     public void The_replays_on_both_builds_decide_whether_a_failure_is_a_regression(
         string baseline, string here, BaselineStatus status, int trials)
     {
         var (comparison, runs) = (new BaselineComparison(Failure), new int[2]);
         var replays = Nothing;
 
-        for (comparison.PlanNext(replays, hasRegression: false); !comparison.IsDone; comparison.PlanNext(replays, hasRegression: false))
+        for (comparison.PlanNext(replays, isDuplicate: false); !comparison.IsDone; comparison.PlanNext(replays, isDuplicate: false))
         {
             var (results, run) = comparison.IsOnBaseline ? (baseline, runs[0]++) : (here, runs[1]++);
             var (episodes, result) = (comparison.Begin(), results[run % results.Length]);
@@ -61,15 +61,15 @@ internal sealed class BaselineComparisonTests
 
         static void FailOnBaseline(BaselineComparison comparison)
         {
-            comparison.PlanNext(Nothing, hasRegression: false);
+            comparison.PlanNext(Nothing, isDuplicate: false);
             comparison.Begin();
-            comparison.PlanNext(Nothing.With(comparison.End([Failure], last: null)), hasRegression: false);
+            comparison.PlanNext(Nothing.With(comparison.End([Failure], last: null)), isDuplicate: false);
         }
     }
 
     [Test]
-    public void A_failure_without_any_replay_is_undecided() =>
-        Assert.That(Nothing.Compare("any", Failure.Symptom).Status, Is.EqualTo(BaselineStatus.Undecided));
+    public void A_failure_without_any_replay_is_unconfirmed() =>
+        Assert.That(Nothing.Compare("any", Failure.Symptom).Status, Is.EqualTo(BaselineStatus.Unconfirmed));
 
     [TestCase(true, BaselineStatus.Open)]
     [TestCase(false, BaselineStatus.Regression)]
@@ -79,7 +79,7 @@ internal sealed class BaselineComparisonTests
             (Plain with { HangsAfterPowerCut = true }, new Plan { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"] });
         var search = new FuzzSearch(plan, new EpisodeSearch(Activity.Select(["catch-up/behind"]), seed: 1), compared: Nothing);
 
-        for (var n = 0; n < 20 && search.Triage.All is not [{ Comparison.IsDone: true }] && search.Next(elapsedShare: 0) is { } next; n++)
+        for (var n = 0; n < 20 && search.Triage.All is not [{ Comparison.IsDone: true }] && search.Next() is { } next; n++)
         {
             var cluster = new MemoryCluster(next.IsOnBaseline && !isOld ? Plain : broken, next.Plan.Nodes.Length, seed: (ulong)n);
             var trial = next.Create(cluster, Plain.Measure());

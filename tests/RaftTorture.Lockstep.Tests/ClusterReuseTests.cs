@@ -58,7 +58,7 @@ internal sealed class ClusterReuseTests
     public void No_test_of_a_cluster_passes_unless_its_log_check_passes(Validity logs)
     {
         var (search, cluster) = (SearchOf("one-vote", "first-read"), new MemoryCluster(Plain, 3, seed: 1));
-        var next = search.Next(elapsedShare: 1)!;
+        var next = search.Next()!;
         var trial = next.Create(cluster, Plain.Measure());
         var verdict = Verdict.Compose("run", [.. cluster.Run(trial).Parts, new(LogsVerdict.Name, logs, "n1 logged a panic")]);
 
@@ -116,7 +116,7 @@ internal sealed class ClusterReuseTests
         Assert.That(Rule.Problems(Three with { Rules = ["first-read"], Trial = 0, AfterRules = [test] }).Count(), Is.EqualTo(problems));
 
     private static RuleSearch SearchOf(params string[] rules) =>
-        new(Three, [.. rules.Select(name => Rule.Find(name)!)]) { Enter = action => action(1) };
+        new(Three, [.. rules.Select(name => Rule.Find(name)!)]);
 
     /// <returns>The tests of each cluster, as its stored plan lists them.</returns>
     private static List<string> Run(RuleSearch search, Func<int, MemorySystem> systemOf)

@@ -39,24 +39,13 @@ internal sealed class CostlyStartTests
     }
 
     [Test]
-    public void A_paused_search_ends_its_cluster_after_one_episode([Values] bool isPaused)
-    {
-        var system = Plain with { StartSeconds = 2 };
-        var search = new FuzzSearch(Three, new EpisodeSearch(Activity.Select(["catch-up"]), seed: 1)) { IsPaused = isPaused };
-
-        MemoryCluster.Sweep(search, _ => system, system.Measure(), (_, _) => true, elapsedShare: 0);
-
-        Assert.That(search.Episodes.Episodes, isPaused ? Is.EqualTo(1) : Is.GreaterThan(1));
-    }
-
-    [Test]
     public void A_logged_failure_ends_its_cluster_unless_it_has_ended_several()
     {
         var system = Plain with { StartSeconds = 2, LoggedFailures = ["crash-panic"] };
         var search = new FuzzSearch(Three, new EpisodeSearch(Activity.Select(["catch-up"]), seed: 1));
         var totals = new List<long>();
 
-        MemoryCluster.Sweep(search, _ => system, system.Measure(), IsOver, elapsedShare: 0);
+        MemoryCluster.Sweep(search, _ => system, system.Measure(), IsOver);
 
         Assert.That(totals[..^1], Is.EqualTo(Enumerable.Range(1, FuzzSearch.MaxEndsOfLoggedFailure)));
         Assert.That(totals[^1] - totals[^2], Is.GreaterThan(1));
@@ -110,18 +99,6 @@ internal sealed class CostlyStartTests
         Assert.That(cheap, Is.GreaterThan(0.5));
     }
 
-    [TestCase(false, 0.4, true)]
-    [TestCase(true, 0.4, false)]
-    [TestCase(true, 0.9, true)]
-    public void With_costly_starts_most_shrinking_waits_for_the_last_fifth_of_the_time(bool isCostly, double elapsedShare, bool isAllowed)
-    {
-        var budget = new ShrinkBudget { Searching = 2, Shrinking = 1 };
-
-        budget.AdvanceTo(elapsedShare);
-
-        Assert.That(budget.Allows(mayBeDuplicate: false, isCostly), Is.EqualTo(isAllowed));
-    }
-
     [TestCase("db/kqzvbwxe.rrg.tmp", "db/mwp2vrhs.tzu.tmp", true)]
     [TestCase("_js_/S-R3F-qXbTkLwz/tav.idx", "_js_/S-R3F-ZpRwnMeK/tav.idx", true)]
     [TestCase("currentEpoch.tmp", "acceptedEpoch.tmp", false)]
@@ -136,7 +113,7 @@ internal sealed class CostlyStartTests
 
     private static (RuleSearch Search, List<Plan> Plans) RunRules(MemorySystem system, params string[] rules)
     {
-        var search = new RuleSearch(Three, [.. rules.Select(name => Rule.Find(name)!)]) { Enter = action => action(1) };
+        var search = new RuleSearch(Three, [.. rules.Select(name => Rule.Find(name)!)]);
         var plans = new List<Plan>();
         MemoryCluster.Sweep(search, _ => system, (system with { Hooks = Plain.Hooks }).Measure(), (trial, _) =>
         {

@@ -1,3 +1,4 @@
+using RaftTorture.Checking.Checkers;
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using RaftTorture.Lockstep.Fuzz;
@@ -54,24 +55,25 @@ internal sealed class KnownBugTests
         Assert.That(Results(search).Values, Is.EqualTo([KnownBugResult.NotApplicable]));
     }
 
-    [TestCase(0.2, true)]
-    [TestCase(0.4, false)]
-    public void They_get_at_most_a_third_of_the_time_limit(double searchedShare, bool isKnownBugNext)
+    [Test]
+    public void Without_time_to_search_the_suite_runs_to_its_end_and_no_further()
     {
-        var search = new EpisodeSearch(Activity.Select(["failover/unsent"]), seed: 1, knownBugs: KnownBugTest.All);
-        var (c, batch) = (RunEpisodes(Operated, "failover/unsent").Trial.Conductor, search.Next()!);
-        var counted = RunEpisodes(Operated, "failover/unsent clients=2").Trial.Outcomes.Single() with { ElapsedNs = 1 };
-        var first = search.Continue(batch, counted with { Episode = batch.Episodes[0] }, c)!;
-        search.SearchedShare = searchedShare;
+        var episodes = new EpisodeSearch(Activity.Select(["failover", "read", "catch-up"]), seed: 1, knownBugs: KnownBugTest.All)
+        {
+            HasTime = () => false,
+        };
+        var search = new FuzzSearch(new Plan { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"] }, episodes);
 
-        var second = search.Continue(batch, new(first, WhyNot: null) { Hits = first.Faults, ElapsedNs = 100 }, c)!;
+        MemoryCluster.Sweep(search, _ => Operated, Operated.Measure(), (_, _) => episodes.Episodes > 100);
 
-        Assert.That((first.KnownBug is not null, second.KnownBug is not null), Is.EqualTo((true, isKnownBugNext)));
+        Assert.That((search.Next(), search.Ledger.Decide(requiresPrerequisites: false)), Is.EqualTo(((SweepTrial?)null, Validity.Valid)));
+        Assert.That(Results(search).Values, Is.Not.Empty.And.None.EqualTo(KnownBugResult.Unfinished));
+        Assert.That(episodes.Tallies.Where(tally => tally.IsUnfinished), Is.Empty);
     }
 
     [TestCase(true)]
     [TestCase(false)]
-    public void An_activity_keeps_its_priority_if_only_its_known_tests_have_missed(bool isKnownBug)
+    public void An_activity_is_still_owed_if_only_its_known_tests_have_missed(bool isKnownBug)
     {
         var counted = RunEpisodes(Operated, "failover/unsent clients=2").Trial.Outcomes.Single();
         var tally = new ActivityTally(counted.Episode.Activity, new HashSet<string>());
@@ -84,13 +86,13 @@ internal sealed class KnownBugTests
             KnownBug = isKnownBug ? KnownBugTest.All[0] : null,
         };
 
-        for (var attempt = 0; attempt < 4; attempt++)
+        for (var attempt = 0; attempt < 12; attempt++)
         {
             tally.Take(missed);
             tally.End(missed, new(missed, WhyNot: "the step did not come"), elapsedNs: 1, Operated.Measure());
         }
 
-        Assert.That((tally.IsWaiting, tally.Classes.Sum(each => each.Misses)), Is.EqualTo((isKnownBug, isKnownBug ? 0 : 4)));
+        Assert.That((tally.IsWaiting, tally.Classes.Sum(each => each.Misses)), Is.EqualTo((isKnownBug, isKnownBug ? 0 : 12)));
     }
 
     [Test]
@@ -121,21 +123,6 @@ internal sealed class KnownBugTests
         Assert.That((episode.Faults.Length > 1, tally.WantsEpisode), Is.EqualTo((true, !hadSteps)));
     }
 
-    [Test]
-    public void A_resumed_search_keeps_the_results_and_does_not_repeat_those_tests()
-    {
-        var first = Run(Operated, "read", search => !Results(search).ContainsValue(KnownBugResult.Unfinished), episodes: 40);
-        var tally = first.Episodes.Tallies.Single();
-        var memory = new ActivityMemory { Counted = tally.Counted, KnownBugs = tally.KnownBugResults! };
-
-        var resumed = new EpisodeSearch(
-            [tally.Activity], seed: 1, memory: new Dictionary<string, ActivityMemory> { [tally.Activity.Id] = memory },
-            knownBugs: KnownBugTest.All);
-
-        Assert.That(resumed.Tallies.Single().KnownBugResults!.Values, Is.EqualTo([KnownBugResult.Passed]));
-        Assert.That(resumed.Next()!.Episodes.Single().KnownBug, Is.Null);
-    }
-
     private static Dictionary<string, KnownBugResult> Results(FuzzSearch search) =>
         search.Episodes.Tallies.Select(tally => tally.KnownBugResults).Where(each => each is not null).SelectMany(each => each!)
             .ToDictionary();
@@ -144,7 +131,7 @@ internal sealed class KnownBugTests
     {
         var search = new FuzzSearch(Three, new EpisodeSearch(Activity.Select(activity.Split(',')), seed: 1, knownBugs: KnownBugTest.All));
         MemoryCluster.Sweep(
-            search, _ => system, Operated.Measure(), (_, _) => isDone(search) || search.Episodes.Episodes >= episodes, elapsedShare: 0);
+            search, _ => system, Operated.Measure(), (_, _) => isDone(search) || search.Episodes.Episodes >= episodes);
         return search;
     }
 

@@ -108,16 +108,14 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     /// <summary>Gives a search its trials one after the other, each on a new cluster, as a sweep does.</summary>
     /// <param name="systemOf">The system of the n-th trial, from 0.</param>
-    /// <param name="elapsedShare">By default the time is nearly up, so nothing is repeated or attempted many times.</param>
     /// <param name="isOver">
     /// Called with each trial when it has ended, and returns whether to stop; null to run until the search has no more.
     /// </param>
     public static void Sweep(
-        TrialSearch search, Func<int, MemorySystem> systemOf, SystemProfile profile, Func<SweepTrial, Verdict, bool>? isOver = null,
-        double elapsedShare = 1)
+        TrialSearch search, Func<int, MemorySystem> systemOf, SystemProfile profile, Func<SweepTrial, Verdict, bool>? isOver = null)
     {
         search.HasCostlyStarts = profile.Cost.HasCostlyStarts;
-        for (var number = 0; search.Next(elapsedShare) is { } next; number++)
+        for (var number = 0; search.Next() is { } next; number++)
         {
             var cluster = new MemoryCluster(systemOf(number), next.Plan.Nodes.Length, (ulong)number + 2)
             {

@@ -47,7 +47,7 @@ internal sealed class ReplayTests
     {
         var played = new List<string>();
 
-        var results = Replay(Plain, played, repeatShare: 1, Known(PowerCut), Known(PowerCut) with { Id = "crash-sigsegv" });
+        var results = Replay(Plain, played, Known(PowerCut), Known(PowerCut) with { Id = "crash-sigsegv" });
 
         Assert.That((results[0].Passes, results[1].Passes, played.Count), Is.EqualTo((3, 3, 3)));
     }
@@ -57,16 +57,11 @@ internal sealed class ReplayTests
     {
         var played = new List<string>();
 
-        Replay(Plain, played, repeatShare: 1, Known("catch-up/behind: lost at message 2"));
+        Replay(Plain, played, Known("catch-up/behind: lost at message 2"));
 
         var messages = EpisodeTableTests.RunEpisodes(Plain, "catch-up/behind").Trial.Outcomes[0].Steps.Where(each => each.Bytes > 0);
         Assert.That(played, Is.SupersetOf(messages.Select(each => $"catch-up/behind: lost at {each.Step}")).And.Count.GreaterThan(4));
     }
-
-    [TestCase(1.0, 3)]
-    [TestCase(0.4, 1)]
-    public void A_passing_replay_is_repeated_only_within_its_share_of_the_time(double share, int passes) =>
-        Assert.That(Replay(Plain, [], share, Known(PowerCut)).Single().Passes, Is.EqualTo(passes));
 
     [Test]
     public void A_replay_does_not_pass_if_its_test_at_another_step_was_interrupted()
@@ -74,7 +69,7 @@ internal sealed class ReplayTests
         var search = new FuzzSearch(Three, new EpisodeSearch([], seed: 1), replays: [Known("catch-up/behind: lost at message 1")]);
         MemoryCluster.Sweep(search, _ => Plain, Plain.Measure(), (_, _) => true);
 
-        search.Next(0)!.Add(new TrialEnd(new Verdict("run", Validity.Unknown, ""), WhyStopped: "the time limit was reached"));
+        search.Next()!.Add(new TrialEnd(new Verdict("run", Validity.Unknown, ""), WhyStopped: "the time limit was reached"));
         MemoryCluster.Sweep(search, _ => Plain, Plain.Measure());
 
         Assert.That(Counts(search, Known("catch-up/behind: lost at message 1"))[0].Passes, Is.Zero);
@@ -232,11 +227,11 @@ internal sealed class ReplayTests
     private static List<ReplayCount> Counts(TrialSearch search, params Reproducer[] known) =>
         [.. known.Select(new Replays([], [.. search.ReplayResults], build: null, baseline: null).Of)];
 
-    private static List<ReplayCount> Replay(MemorySystem system, params Reproducer[] known) => Replay(system, [], repeatShare: 1, known);
+    private static List<ReplayCount> Replay(MemorySystem system, params Reproducer[] known) => Replay(system, [], known);
 
-    private static List<ReplayCount> Replay(MemorySystem system, List<string> played, double repeatShare, params Reproducer[] known)
+    private static List<ReplayCount> Replay(MemorySystem system, List<string> played, params Reproducer[] known)
     {
-        var search = new FuzzSearch(Three, new EpisodeSearch([], seed: 1), replays: known) { RepeatShare = repeatShare };
+        var search = new FuzzSearch(Three, new EpisodeSearch([], seed: 1), replays: known);
         MemoryCluster.Sweep(search, _ => system, Plain.Measure(), (trial, _) =>
         {
             played.AddRange(trial.Plan.Episodes!);

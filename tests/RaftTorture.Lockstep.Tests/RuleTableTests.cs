@@ -268,7 +268,7 @@ internal sealed class RuleTableTests
     public void A_rule_does_not_pass_while_one_of_its_cases_was_not_set_up()
     {
         var tally = new RuleTally(Rule.Find("up-to-date")!);
-        while (tally.Next(elapsedShare: 1) is var (choice, _))
+        while (tally.Next(repeatsPasses: false) is var (choice, _))
         {
             tally.Begin(choice);
             tally.Add(choice, choice.Number % 2 == 0 ? new(RuleState.Held, "seen") : new(RuleState.NotTested, "n2 did not win"));

@@ -294,19 +294,13 @@ internal sealed class ScaleTests
     }
 
     [Test]
-    public void A_search_begins_with_one_test_of_each_kind()
+    public void The_suite_begins_its_tests_of_scale_with_one_of_each_kind()
     {
-        var plan = new Plan { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"] };
-        var (search, first) = (new FuzzSearch(plan, new EpisodeSearch(Activity.All, seed: 1)), new List<Episode>());
+        var search = new EpisodeSearch(Activity.All.Where(activity => activity.TestsScale), seed: 1);
 
-        MemoryCluster.Sweep(search, _ => Operated, Operated.Measure(), (trial, _) =>
-        {
-            first.Add(Episode.Parse(trial.Plan.Episodes!.Value[0]));
-            return first.Count == 4;
-        });
+        var first = Enumerable.Range(0, 3).Select(_ => search.Next()!.Episodes[0].Activity.Name);
 
-        Assert.That(first.Select(each => each.Activity.Name).Take(3), Is.EqualTo(["uptime", "large-state", "slow-link"]));
-        Assert.That(first[3].Activity.TestsScale, Is.False);
+        Assert.That(first, Is.EqualTo(["uptime", "large-state", "slow-link"]));
     }
 
     [TestCase("uptime/idle: power-cut at end")]
@@ -314,36 +308,15 @@ internal sealed class ScaleTests
     public void An_episode_of_scale_is_refused_with_faults_that_it_cannot_have_or_on_a_shared_cluster(params string[] episodes) =>
         Assert.That(Episode.Problems(new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"], Episodes = [.. episodes] }), Has.One.Items);
 
-    [TestCase(0.1, 0, 0, true)]
-    [TestCase(0.1, 200, 100, false)]
-    [TestCase(3, 0, 0, false)]
-    [TestCase(3, 20, 0, true)]
-    [TestCase(3, 200, 100, false)]
-    public void On_slow_nodes_even_the_first_test_of_scale_waits_for_its_share_of_the_time(
-        double startSeconds, int ordinarySeconds, int scaleSeconds, bool isChosen)
-    {
-        ActivityTally[] tallies = [.. Activity.Select(["catch-up/behind", "uptime/idle"]).Select(each => new ActivityTally(each, Untried))];
-        var order = new EpisodeOrder([.. tallies], new(1));
-        order.Note(Episode.Parse("catch-up/deposed"), hasFailed: false, ordinarySeconds * 1_000_000_000L);
-        order.Note(Episode.Parse("large-state/log"), hasFailed: false, scaleSeconds * 1_000_000_000L);
-
-        var chosen = order.Choose(new(3, new SystemProfile { Cost = new(startSeconds, 0.001) }, Abilities: null, Running: []));
-
-        Assert.That(chosen!.Activity.TestsScale, Is.EqualTo(isChosen));
-    }
-
     [Test]
-    public void A_search_begins_with_a_test_of_scale_unless_the_calibration_has_found_costly_starts([Values] bool isCostly)
+    public void One_test_of_scale_runs_beside_the_other_activities_unless_starts_are_costly([Values] bool isCostly)
     {
-        var search = new FuzzSearch(new Plan { Seed = 1 }, new(Activity.Select(["catch-up/behind", "uptime/idle"]), seed: 1))
-        {
-            HasCostlyStarts = isCostly,
-        };
+        var search = new EpisodeSearch(Activity.Select(["catch-up", "election", "uptime"]), seed: 1);
 
-        Assert.That(Episode.Parse(search.Next(elapsedShare: 0)!.Plan.Episodes!.Value[0]).Activity.TestsScale, Is.EqualTo(!isCostly));
+        var running = Enumerable.Range(0, 3).Select(_ => search.Next(isCostly)!.Episodes[0].Activity.TestsScale);
+
+        Assert.That(running, Is.EqualTo([false, !isCostly, false]));
     }
-
-    private static HashSet<string> Untried => [];
 
     private static string Warnings(IEnumerable<TrialOutcome> outcomes) =>
         string.Join(' ', outcomes.OfType<TrialOutcome.Warned>().Select(each => each.Check).Distinct());

@@ -13,25 +13,17 @@ internal sealed class SetupTests
     [Test]
     public void A_rule_stops_when_each_order_of_followers_has_failed_twice_for_the_same_cause()
     {
-        var stuck = FailSetups(new RuleTally(Rule.Find("first-read")!), attempt => $"n{attempt} did not win term {10 * attempt}");
+        var attempts = FailSetups(new RuleTally(Rule.Find("first-read")!), attempt => $"n{attempt} did not win term {10 * attempt}");
 
-        Assert.That(stuck, Is.EqualTo([false, true, true, true]));
+        Assert.That(attempts, Is.EqualTo(4));
     }
 
     [Test]
     public void Setups_that_fail_for_different_causes_get_more_attempts()
     {
-        var stuck = FailSetups(new RuleTally(Rule.Find("first-read")!), attempt => $"cause {(char)('a' + attempt)}");
+        var attempts = FailSetups(new RuleTally(Rule.Find("first-read")!), attempt => $"cause {(char)('a' + attempt)}");
 
-        Assert.That(stuck, Has.Count.EqualTo(12).And.All.False);
-    }
-
-    [Test]
-    public void A_rule_that_has_used_its_share_of_the_time_still_tests_each_case_once()
-    {
-        var tally = new RuleTally(Rule.Find("durable-entry")!) { MaxSeconds = 10, Seconds = 11 };
-
-        Assert.That(FailSetups(tally, _ => "n2 did not win"), Has.Count.EqualTo(4));
+        Assert.That(attempts, Is.EqualTo(12));
     }
 
     [Test]
@@ -98,32 +90,16 @@ internal sealed class SetupTests
         Assert.That(leader.Leads, Is.False);
     }
 
-    [TestCase(9, 1, 0.5, true, true)]
-    [TestCase(2, 1, 0.5, true, false)]
-    [TestCase(1, 2, 0.5, false, false)]
-    [TestCase(1, 2, 0.9, true, false)]
-    public void Shrinking_pauses_once_it_has_used_its_share_of_the_time(
-        int searching, int shrinking, double now, bool allowsNew, bool allowsDuplicate)
+    /// <returns>The number of attempts.</returns>
+    private static int FailSetups(RuleTally tally, Func<int, string> why)
     {
-        var budget = new ShrinkBudget { Searching = searching, Shrinking = shrinking };
-
-        budget.AdvanceTo(now);
-
-        Assert.That((budget.Allows(mayBeDuplicate: false), budget.Allows(mayBeDuplicate: true)), Is.EqualTo((allowsNew, allowsDuplicate)));
-    }
-
-    /// <returns>Whether the rule was stuck after each of its attempts.</returns>
-    private static List<bool> FailSetups(RuleTally tally, Func<int, string> why)
-    {
-        var stuck = new List<bool>();
-        while (tally.Next(elapsedShare: 0) is var (choice, _))
+        while (tally.Next(repeatsPasses: false) is var (choice, _))
         {
             tally.Begin(choice);
             tally.Add(choice, new(RuleState.NotTested, why(choice.Number)));
-            stuck.Add(tally.IsStuck);
         }
 
-        return stuck;
+        return tally.Trials;
     }
 
     private static (MemoryCluster Cluster, EpisodeTrial Trial) Run(string episode)

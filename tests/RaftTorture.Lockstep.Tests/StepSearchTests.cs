@@ -65,7 +65,7 @@ internal sealed class StepSearchTests
     {
         var replay = new EpisodeReplay([new("wrong-data", Seed: 1) { Episodes = [Reproducer], WantedPasses = 3 }]);
 
-        while (replay.WantsTrial(mayRepeat: true) && replay.Begin() is ([var episode], var moved))
+        while (replay.WantsTrial() && replay.Begin() is ([var episode], var moved))
             replay.End(moved, [Outcome(episode) with { WhyNot = episode.Faults[0].Step.Number == 6 ? null : "no effect" }], []);
 
         Assert.That(replay.Results(new([])).Single(each => each.Outcome is TrialOutcome.Passed).Count, Is.EqualTo(3));
@@ -78,7 +78,7 @@ internal sealed class StepSearchTests
         var replay = new EpisodeReplay([new("wrong-data", Seed: 1) { Episodes = [Reproducer], WantedPasses = 3 }]);
         TrialOutcome[] checks = hasMissed ? [new TrialOutcome.Skipped("", "the log is elsewhere") { AbandonedCheck = "power-cuts" }] : [];
 
-        while (replay.WantsTrial(mayRepeat: true) && replay.Begin() is ([var episode], var moved))
+        while (replay.WantsTrial() && replay.Begin() is ([var episode], var moved))
             replay.End(moved, [Outcome(episode) with { CheckOutcomes = [.. checks] }], []);
 
         Assert.That(replay.Results(new([])).Where(each => each.Outcome is TrialOutcome.Passed).Sum(each => each.Count), Is.EqualTo(passes));

@@ -28,8 +28,8 @@ internal sealed class SweepLedgerTests
         MemoryCluster.Sweep(search, DrawSystem, Plain.Measure(), (trial, end) =>
         {
             verdicts.Add(trial.Name, end);
-            return verdicts.Count >= 20 && search is not FuzzSearch { Triage.HasBacklog: true };
-        }, elapsedShare: isFuzz ? 0.5 : 1);
+            return verdicts.Count >= 20 && search is not FuzzSearch { Triage.UnfinishedCount: > 0 };
+        });
 
         var shown = search is FuzzSearch fuzz
             ? fuzz.Triage.Findings.Where(each => search.KeptTrials.Contains(each.Failure.Trial))
@@ -49,7 +49,7 @@ internal sealed class SweepLedgerTests
     public void A_rule_that_fails_in_two_ways_reports_both_failures()
     {
         var search = Rules("up-to-date");
-        SweepTrial[] trials = [search.Next(elapsedShare: 1)!, search.Next(elapsedShare: 1)!];
+        SweepTrial[] trials = [search.Next()!, search.Next()!];
 
         trials[0].Add(Failing(new("liveness", Validity.Invalid, "no leader") { Facts = [new(Symptoms.Fact, "no leader")] }));
         trials[1].Add(Failing(new("linearizable", Validity.Invalid, "a write is lost")));
@@ -117,16 +117,6 @@ internal sealed class SweepLedgerTests
         Assert.That(new Ledger([before, .. search.Ledger.Entries]).Decide(requiresPrerequisites: true), Is.EqualTo(Validity.Valid));
     }
 
-    [TestCase(0, false)]
-    [TestCase(0.03, true)]
-    public void The_search_of_a_validation_keeps_its_last_seconds_for_retries(double retryShare, bool hasEnded)
-    {
-        var search = Fuzz("catch-up/behind");
-        search.RetryShare = retryShare;
-
-        Assert.That(search.Next(elapsedShare: 0.98) is null, Is.EqualTo(hasEnded));
-    }
-
     [TestCase(1, Validity.Valid)]
     [TestCase(int.MaxValue, Validity.Unknown)]
     public void An_inconclusive_trial_of_a_rule_is_repeated(int hangs, Validity validity)
@@ -188,7 +178,7 @@ internal sealed class SweepLedgerTests
     public void A_blocker_is_reported_for_the_activity_whose_trial_hit_it()
     {
         var search = new FuzzSearch(Three, new EpisodeSearch(Activity.Select(["catch-up/behind", "catch-up/deposed"]), seed: 1));
-        var (first, second, missed) = (search.Next(0)!, search.Next(0)!, TrialResult.NotSetUp("not built"));
+        var (first, second, missed) = (search.Next()!, search.Next()!, TrialResult.NotSetUp("not built"));
 
         first.Add(EndOf(missed with { Blockers = ["a field is missing"] }));
         second.Add(EndOf(missed));

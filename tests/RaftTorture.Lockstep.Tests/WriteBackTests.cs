@@ -34,7 +34,7 @@ internal sealed class WriteBackTests
     {
         var search = new FuzzSearch(Three, new EpisodeSearch(Activity.Select(["catch-up"]), seed: 1));
 
-        MemoryCluster.Sweep(search, _ => Forgetful, Plain.Measure(), (_, _) => search.Episodes.Episodes > 80, elapsedShare: 0);
+        MemoryCluster.Sweep(search, _ => Forgetful, Plain.Measure(), (_, _) => search.Episodes.Episodes > 80);
 
         var finding = search.Triage.All.Single();
         Assert.That((finding.Failure.WritesBack, finding.Repeated), Is.EqualTo((false, (3, 3))));

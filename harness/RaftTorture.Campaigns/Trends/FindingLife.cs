@@ -37,10 +37,10 @@ public sealed record FindingLife(
     /// <summary>How many campaigns have run its system since it was last seen.</summary>
     public int UnseenFor { get; init; }
 
-    /// <summary>How many of its replays have passed on the latest build.</summary>
+    /// <summary>How many of its replays have passed in the latest campaign.</summary>
     public int Passed { get; init; }
 
-    /// <summary>How many replays must pass on one build before it is gone.</summary>
+    /// <summary>How many replays must pass in one campaign before it is gone.</summary>
     public int Needed { get; init; } = 1;
 
     /// <summary>Whether it has failed on the latest build, so that no replay on that can show a fix.</summary>
@@ -51,6 +51,10 @@ public sealed record FindingLife(
 
     /// <inheritdoc cref="GoodCommit"/>
     public DateTimeOffset? GoodAt { get; init; }
+
+    /// <summary>The reason of an entry under <c>expected</c> that was written for an earlier bug with this id; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? LapsedEntry { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Reproducer? Reproducer { get; init; }
@@ -86,7 +90,7 @@ public sealed record FindingLife(
     }
 
     /// <summary>Returns its life after a campaign that has not hit it.</summary>
-    /// <param name="passes">The replays that count towards a fix, with those of earlier campaigns.</param>
+    /// <param name="passes">The replays that count towards a fix.</param>
     internal FindingLife Unseen(int passes, bool failsOnBuild) => Stage == FindingTrend.Gone
         ? this with { UnseenFor = UnseenFor + 1, IsNews = false }
         : this with

@@ -5,7 +5,7 @@ using RaftTorture.Lockstep;
 namespace RaftTorture.Campaigns;
 
 /// <summary>
-/// What campaigns hand on to the next: their findings, the results that can still count, and how far their search has got.
+/// What campaigns hand on to the next: what to try first, and what to call new. It is no evidence for a pass, a fix or an open bug.
 /// </summary>
 /// <remarks>Every list has a limit, so ten years of nights need no more room than the first few.</remarks>
 public sealed record Trend
@@ -32,7 +32,7 @@ public sealed record Trend
 
     public IReadOnlyList<FindingLife> Findings { get; init; } = [];
 
-    /// <summary>The failures and replays of the latest builds, the oldest first.</summary>
+    /// <summary>The failures of the latest builds and baselines, the oldest first.</summary>
     public IReadOnlyList<TestResult> Results { get; init; } = [];
 
     /// <summary>In the order of time. Each has a line of its own in the file.</summary>
@@ -52,27 +52,48 @@ public sealed record Trend
     public IReadOnlyList<FindingLife> LivesOf(string name) =>
         [.. Findings.Where(life => life.Name == name).OrderBy(life => life.Stage).ThenByDescending(life => life.LastSeen)];
 
-    /// <summary>Adds the earlier results of its builds to a plan. Unless it names its first seed, it also continues the search.</summary>
+    /// <summary>Gives the findings of a plan's system the name that the plan has for it.</summary>
+    /// <param name="isSame">Whether another name is that system too, such as another spelling of its path.</param>
+    public Trend Rename(CampaignPlan plan, Func<string, bool> isSame) => this with
+    {
+        Findings =
+        [
+            .. from life in Findings
+               let test = life.Name == plan.Name && life.Reproducer is { } known && isSame(known.System)
+                   ? known with { System = plan.Systems[0] }
+                   : null
+               select test is null ? life : life with { System = SystemCount.NameOf(test), Reproducer = test },
+        ],
+    };
+
+    /// <summary>Adds the known findings to a plan, and the failures of its builds. Without a first seed it continues the search.</summary>
     public CampaignPlan Continue(CampaignPlan plan)
     {
-        var earlier = Results.Where(result => result.Build == plan.Build || result.Build == plan.Baseline?.Fingerprint).ToList();
-        plan = plan with { Earlier = earlier is [] || plan.Methods is null ? null : earlier };
-        if (plan.IsRetest || plan.NamesFirstSeed)
+        var earlier = Results.Where(result => result.Failure is not null)
+            .Where(result => result.Build == plan.Build || result.Build == plan.Baseline?.Fingerprint).ToList();
+        var lives = LivesOf(plan.Name).Where(life => life.Reproducer is { } test && plan.Systems.Contains(test.System)).ToList();
+        plan = plan with
+        {
+            Earlier = earlier is [] || plan.Methods is null ? null : earlier,
+            Lapsed = lives.Where(life => HasLapsed(life, plan)).Select(life => life.Signature).ToList() is [_, ..] ids ? ids : null,
+        };
+        if (plan.IsRetest || (plan.NamesFirstSeed && plan.Methods is null))
             return plan;
 
         // What was not tried comes first. A rule that is fixed needs no replay, because every validation tests it.
         var known =
-            from life in LivesOf(plan.Name)
-            where life.Reproducer is { } test && plan.Worlds.Contains(test.World) && plan.Systems.Contains(test.System)
-            where life.Reproducer is not { RuleName: not null, Rule: null }
-            where life.Stage != FindingTrend.Gone || (life.UnseenFor < ReplayedFor && life.Reproducer!.Method != Method.Rules)
+            from life in lives
+            let test = life.Reproducer!
+            where plan.Worlds.Contains(test.World) && test is not { RuleName: not null, Rule: null }
+            let isBack = plan.Build is not null && earlier.Exists(result => result.Build == plan.Build && result.Failure!.Id == test.Id)
+            where life.Stage != FindingTrend.Gone || isBack || (life.UnseenFor < ReplayedFor && test.Method != Method.Rules)
             orderby life.Stage != FindingTrend.NotTried
-            select life.Reproducer! with { WantedPasses = WantedPasses(life, plan) };
+            select test with { WantedPasses = WantedPasses(life, plan) };
+        plan = plan with { Known = known.ToList() is [_, ..] all ? all : null };
         var progress = Progress.GetValueOrDefault(plan.Name) ?? new(plan.FirstSeed);
-        return plan with
+        return plan.NamesFirstSeed ? plan : plan with
         {
             Defaults = (plan.Defaults ?? new()) with { FirstSeed = progress.NextSeed },
-            Known = known.ToList() is [_, ..] all ? all : null,
             Tried = progress.Tried,
             ClassAges = progress.ClassAges,
         };
@@ -87,9 +108,10 @@ public sealed record Trend
             return this;
         var (plan, lives) = (outcome.Plan, LivesOf(night.Name));
         var results = outcome.ResultsFor(lives.Select(life => life.Reproducer).OfType<Reproducer>());
-        if (night.IsIncomplete)
-            results = [.. results.Where(result => result.Failure is not null).Select(result => result with { IsReplay = false })];
-        var replays = new Replays(Results, results, plan.Build, baseline: null);
+        var failures = results.Where(result => result.Failure is not null).Select(result => result with { IsReplay = false }).ToList();
+        var countsPasses = !night.IsIncomplete && !plan.IsBeforeTrend;
+        var validation = outcome as ValidationSummary;
+        var replays = new Replays(validation is null ? Results : plan.Earlier ?? [], countsPasses ? results : failures, plan.Build, null);
         var seenAs = lives.ToLookup(life => life.Reproducer is { } test ? outcome.SeenAs(test) : null);
         var seen = outcome.Findings.Where(finding => !finding.IsControl).Select(Seen).ToList();
         var unseen = seenAs[null].Where(life => !outcome.Findings.Any(life.IsOf)).ToList();
@@ -103,7 +125,7 @@ public sealed record Trend
         {
             Progress = progress is null ? Progress : Progress.SetItem(night.Name, progress),
             Findings = [.. Findings.Where(life => life.Name != night.Name), .. seen, .. unseen.Select(Unseen)],
-            Results = Compact([.. Results, .. results]),
+            Results = Compact([.. Results.Where(result => result.Failure is not null), .. failures]),
             Nights = Nights.RemoveAll(each => ReferenceEquals(each, begun)),
         };
         return next.With(night);
@@ -113,6 +135,8 @@ public sealed record Trend
             var before = lives.FirstOrDefault(life => life.IsOf(finding))
                 ?? seenAs[finding.Id].FirstOrDefault(life => life.System == finding.SystemName);
             var life = FindingLife.Seen(before, new(finding.SystemName, finding.Id), outcome.ReproducerOf(finding), night, Nights);
+            if (validation?.Lapsed.Contains(finding.Id) is true)
+                life = life with { LapsedEntry = validation.Expected.Findings.GetValueOrDefault(finding.Id) };
             return before is not null && before.LastSeen == begun?.At
                 ? life with { Stage = before.Stage, Campaigns = before.Campaigns }
                 : life;
@@ -120,7 +144,7 @@ public sealed record Trend
 
         FindingLife Unseen(FindingLife life)
         {
-            var isTested = !night.IsIncomplete && night.Systems.Any(system => system.Name == life.System)
+            var isTested = countsPasses && night.Systems.Any(system => system.Name == life.System)
                 && (!plan.IsRetest || plan.Known!.Any(known => known.Id == life.Signature));
             if (!isTested)
                 return life with { IsNews = life.Stage != FindingTrend.Gone };
@@ -128,8 +152,10 @@ public sealed record Trend
             // A saved reproducer replaces the test that the trend has.
             var test = plan.Known?.FirstOrDefault(known => known.Id == life.Signature && SystemCount.NameOf(known) == life.System)
                 ?? life.Reproducer;
-            return test is null ? life.Unseen(life.Needed, failsOnBuild: false)
-                : (life with { Needed = test.PassesToClear }).Unseen(replays.PassesTowardsFix(test), replays.HasFailed(test));
+            if (test is null)
+                return life.Unseen(life.Needed, failsOnBuild: false);
+            var counts = Retest.WhyPassesShowNoFix(test, replays, plan) is null && replays.Of(test).OtherFailures is [];
+            return (life with { Needed = test.PassesToClear }).Unseen(counts ? replays.Of(test).Passes : 0, replays.HasFailed(test));
         }
     }
 
@@ -148,18 +174,16 @@ public sealed record Trend
         };
     }
 
-    private int WantedPasses(FindingLife life, CampaignPlan plan)
+    private static bool HasLapsed(FindingLife life, CampaignPlan plan) =>
+        ValidationSummary.CanLapse(life.Reproducer!) && plan.Expected?.Findings.GetValueOrDefault(life.Signature) is { } reason
+        && (life.Stage == FindingTrend.Gone || life.LapsedEntry == reason);
+
+    private static int WantedPasses(FindingLife life, CampaignPlan plan) => life.Stage switch
     {
-        var test = life.Reproducer!;
-        var left = test.PassesToClear - new ReplayCount(Results.Where(result => result.Test == test.Test), plan.Build, test.Id).Passes;
-        var most = life.Stage switch
-        {
-            FindingTrend.Gone => 1,
-            not FindingTrend.NotTried when plan.Methods is null => FewReplays,
-            _ => int.MaxValue,
-        };
-        return Math.Clamp(left, 1, most);
-    }
+        FindingTrend.Gone => 1,
+        not FindingTrend.NotTried when plan.Methods is null => Math.Min(life.Reproducer!.PassesToClear, FewReplays),
+        _ => life.Reproducer!.PassesToClear,
+    };
 
     private SearchProgress ProgressAfter(CampaignSummary outcome)
     {

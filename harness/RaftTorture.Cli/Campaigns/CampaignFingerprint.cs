@@ -43,8 +43,8 @@ internal static class CampaignFingerprint
         var commit = plan.Systems.Select(system => SystemName.Parse(system).Name).Concat(files).FirstOrDefault(File.Exists) is { } file
             ? SourceCommit.Of(file)
             : null;
-        var build = new TestedBuild([.. used, .. files], [.. images, .. RealCases.SystemFlags(plan.RunFlags)], commit);
-        return (plan with { Build = build.Id, Commit = commit?.PublicHash }, SystemFactory.Combine(hashes) + build.Hash);
+        var build = new TestedBuild([.. used, .. files], [.. images, .. RealCases.SystemFlags(plan.RunFlags)]);
+        return (plan with { Build = build.Hash, Commit = commit?.PublicHash }, SystemFactory.Combine(hashes) + build.Hash);
     }
 
     /// <summary>The code of a .NET program is in the assemblies beside it, and its executable is the same in every build.</summary>

@@ -87,7 +87,12 @@ internal sealed class CampaignOptions
         var trend = usesTrend && (parsed.GetValue(Trend) is not null || (isWhole && parsed.GetValue(Out) is null))
             ? Path.GetFullPath(TrendOf(parsed, plan.Name))
             : null;
-        var history = trend is null ? new() : TrendFile.Open(trend);
+        var history = trend is null ? new() : TrendFile.Read(trend, plan);
+
+        // Only `merge` writes the trend of shards, because each has tested only a part.
+        trend = isPartOfValidation ? null : trend;
+        if (trend is not null)
+            TrendFile.DemandWritable(trend);
         using var interrupt = new Interrupt(
             $"Stopping.{(plan.IsRetest ? "" : " Run the same command again to resume.")}");
         (plan, var fingerprint) = await identifyAsync(plan, interrupt.Token);
@@ -101,9 +106,8 @@ internal sealed class CampaignOptions
 
         plan = isWhole || isPartOfValidation ? history.Continue(plan) : plan;
 
-        // Only `merge` writes the trend of shards, because each has tested only a part.
-        trend = isPartOfValidation || IsOlderThanTrend(plan, history, parsed.Warn) ? null : trend;
-        var identity = new CampaignIdentity(plan.WithSaved(saved ?? []), BuildName, shard)
+        plan = TestedBuild.WithoutOutdatedFailures(plan.WithSaved(saved ?? [])) with { IsBeforeTrend = IsBeforeTrend(plan, history) };
+        var identity = new CampaignIdentity(plan, BuildName, shard)
         {
             Fingerprint = fingerprint,
             Began = DateTimeOffset.UtcNow,
@@ -114,6 +118,7 @@ internal sealed class CampaignOptions
         if (directory.HasLostResults())
             throw new PlanException($"{directory.Path} has lost results, because its journal is missing or cut: choose another directory");
         using var claim = directory.Claim();
+        directory.Resume(plan);
         Announce(directory, parsed);
         var commands = new CommandContext(RunConclusion.Shown(directory.Path), CampaignResultWriter.RetestFlags(parsed, Store, Trend));
         var running = directory.IsFinished ? Task.FromResult(true) : runCasesAsync(directory, interrupt.Token);
@@ -128,14 +133,11 @@ internal sealed class CampaignOptions
         return directory.IsFinished ? ExitCode.Valid : ExitCode.InternalError;
     }
 
-    /// <summary>A finding that an older commit lacks is not fixed, so a step of a bisection must not change the trend.</summary>
-    private static bool IsOlderThanTrend(CampaignPlan plan, Trend trend, Action<string> warn)
+    private static bool IsBeforeTrend(CampaignPlan plan, Trend trend)
     {
         var latest = trend.Nights.FindLast(night => night.Name == plan.Name && night.Commit is not null)?.Commit;
-        if (latest is null || plan.Commit is null || SourceCommit.Of(SystemName.Parse(plan.Systems[0]).Name)?.IsBefore(latest) is not true)
-            return false;
-        warn($"the trend is not updated, because it already has the later commit {latest[..Math.Min(latest.Length, 12)]}");
-        return true;
+        return latest is not null && plan.Commit is not null
+            && SourceCommit.Of(SystemName.Parse(plan.Systems[0]).Name)?.IsBefore(latest) is true;
     }
 
     /// <summary>Says what is about to be tested, or else that the verdict which follows is an old one.</summary>
@@ -165,7 +167,7 @@ internal sealed class CampaignOptions
         var baseline = Unless(plan.Baseline is null, $"with the baseline {plan.Baseline?.Version}");
         parsed.Error.WriteLines(plan.IsRetest
             ? $"Retesting {known} of {plan.Systems[0]}"
-            : $"validating {plan.Systems[0]} for {plan.BudgetMinutes} min{seeds}{baseline}{Unless(before == 0, "resumed")}");
+            : $"validating {plan.Systems[0]}: {Validation.Describe(plan)}{seeds}{baseline}{Unless(before == 0, "resumed")}");
         if (Obligations.WhyPowerCutsAreMissing(plan) is { } why)
             parsed.Warn($"the verdict cannot be valid: {why}");
 

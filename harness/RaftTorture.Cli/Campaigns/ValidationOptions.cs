@@ -63,7 +63,7 @@ internal sealed class ValidationOptions
 
     /// <summary>Reads the target file, and makes the plan of its validation.</summary>
     /// <exception cref="PlanException">The target file or a flag is wrong.</exception>
-    public PreparedValidation Prepare(ParseResult parsed, double minutes, params string[] moreFlags)
+    public PreparedValidation Prepare(ParseResult parsed, double? minutes, params string[] moreFlags)
     {
         var (system, baseline) = (parsed.GetRequiredValue(System), parsed.GetValue(Baseline));
         string[] flags =
@@ -108,7 +108,7 @@ internal sealed class ValidationOptions
         return await Campaign.RunAsync(parsed, plan, isBisection: false, RunUntilLostAsync, IdentifyAsync, saved, usesTrend);
 
         async Task<(CampaignPlan, string?)> IdentifyAsync(CampaignPlan begun, CancellationToken interrupt) =>
-            (await new BuildSurvey(StartAsync).IdentifyAsync(subject, begun, parsed.Warn, interrupt), subject.Fingerprint());
+            (await new BuildSurvey(StartAsync).IdentifyAsync(subject, begun, interrupt), subject.Fingerprint());
 
         async Task<bool> RunUntilLostAsync(CampaignDirectory directory, CancellationToken interrupt)
         {
@@ -162,20 +162,15 @@ internal sealed class ValidationOptions
         var (plan, maxJobs) = (directory.Identity.Plan, parsed.GetValue(Campaign.Jobs));
         var writer = Terminal.IsTerminal(parsed.Output) ? parsed.Output : parsed.Error;
         using var line = new ProgressLine(Terminal.Open(writer), TimeSpan.FromMinutes(1));
-        var cases = new ValidationCases(subject, directory, StartAsync, maxJobs)
-        {
-            Forecasted = plan.IsRetest ? null : forecast => line.Print(forecast.Lines(plan).Select(text => VisibleText.Of(text))),
-            Shrinker = new RealCases(
-                plan, directory, OwnProgram.Command(), CampaignDefaults.FlagsOf, JobPool.For(plan.Worlds[0], maxJobs, _ => { })),
-        };
-        var run = new CampaignRun(plan, directory.Identity.Shard, directory, _ => cases, report: _ => { }) { Spent = spent };
-        var running = Task.Run(() => run.PlayAsync(interrupt), CancellationToken.None);
+        var cases = new ValidationCases(subject, directory, StartAsync, maxJobs);
+        var jobs = JobPool.For(plan.Worlds[0], maxJobs, _ => { });
+        var shrinker = new RealCases(plan, directory, OwnProgram.Command(), CampaignDefaults.FlagsOf, jobs);
+        var run = cases.CreateRun(forecast => line.Print(forecast.Lines(plan).Select(text => VisibleText.Of(text))), shrinker, spent);
+        var running = Task.Run(() => run.RunAsync(interrupt), CancellationToken.None);
         var progress = new ValidationProgress(cases.ProgressOf);
         while (!await running.EndsWithinAsync(TimeSpan.FromSeconds(0.5)))
         {
-            if (run.Schedule is not { Elapsed: var elapsed, SoFar: var soFar })
-                continue;
-            var (text, state) = progress.Describe(elapsed, soFar, run.Running);
+            var (text, state) = progress.Describe(run.Elapsed, run.SoFar, run.Running);
             line.Show(VisibleText.Of(text), state);
         }
 

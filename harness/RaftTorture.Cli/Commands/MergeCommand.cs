@@ -36,7 +36,7 @@ internal static class MergeCommand
                 throw new PlanException($"{directory} holds an unfinished campaign, which would look finished: choose another directory");
             CampaignOutput.DemandRoom(directory, outcome.Plan);
             if (parsed.GetValue(trend) is { } trendFile)
-                TrendFile.Open(trendFile);
+                TrendFile.DemandWritable(trendFile);
             var commands =
                 new CommandContext(RunConclusion.Shown(Path.GetFullPath(directory)), CampaignResultWriter.RetestFlags(parsed, trend));
             return CampaignResultWriter.Write(outcome, directory, parsed.GetValue(trend), parsed.Output, parsed.Warn, commands);

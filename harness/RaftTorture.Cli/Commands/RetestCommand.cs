@@ -29,7 +29,7 @@ public sealed class RetestCommand
         "First write a reproducer for each finding, open or fixed, into SYSTEM.reproducers beside the target file. "
         + "Findings from real-time tests take minutes to replay, so they are saved only if you name them.");
 
-    private readonly Option<double> _budget = CommonOptions.Budget("The time limit in minutes.", Retest.DefaultMinutes);
+    private readonly Flag<double?> _budget = new("--budget", "MIN", "A hard time limit in minutes. Default: none.");
 
     public static Command Create()
     {
@@ -50,11 +50,11 @@ public sealed class RetestCommand
         return command;
     }
 
-    /// <summary>Returns the system's findings from the trend, which may spell the path of the same target file differently.</summary>
+    /// <summary>Returns the system's findings from the trend.</summary>
     private static List<(Reproducer Finding, bool IsOpen)> FindingsOf(Trend trend, CampaignPlan plan) =>
     [
         .. from life in trend.LivesOf(plan.Name).OrderByDescending(life => life.LastSeen)
-           where life.Reproducer is { } test && Path.GetFullPath(test.System) == Path.GetFullPath(plan.Systems[0])
+           where life.Reproducer?.System == plan.Systems[0]
            select (life.Reproducer!, life.Stage != FindingTrend.Gone),
     ];
 
@@ -114,17 +114,16 @@ public sealed class RetestCommand
         var (plan, trend) = (validation.Plan, _options.Campaign.TrendOf(parsed, validation.Plan.Name));
         if (ids.Any(ReproducerFiles.HasEnding))
             return await RetestFilesAsync(parsed, validation, ids);
-        var stored = TrendFile.Read(trend);
+        var stored = TrendFile.Read(trend, plan);
         var history = FindingsOf(stored, plan);
-        if (history is [var (latest, _), ..])
-            plan = plan with { Systems = [latest.System] };
         var folder = ReproducerFiles.FolderOf(validation.Plan.Systems[0]);
         var (saved, saves) = (ReproducerFiles.Read(folder, plan), parsed.GetValue(_saves));
 
-        // Findings from another world are tracked separately in the trend, so a retest in this world cannot close them.
-        if (history.Where(each => each.IsOpen).Select(each => each.Finding.World).Except(plan.Worlds).FirstOrDefault() is { } world)
-            parsed.Warn($"Some findings were found with --world {world}. Give that flag to retest them.");
-        history.RemoveAll(each => each.Finding.World != plan.Worlds[0]);
+        // A retest in another world, or without the options of a finding, could not close it.
+        var flags = history.Where(each => each.IsOpen).SelectMany(each => FlagsFor(each.Finding)).Distinct().ToList();
+        if (flags is not [])
+            parsed.Warn($"Some findings were found with {string.Join(' ', flags)}. Give that to retest them.");
+        history.RemoveAll(each => each.Finding.World != plan.Worlds[0] || (ids is [] && plan.MissingOptions(each.Finding).Any()));
         List<Reproducer> all = [.. saved.UnionBy(history.Select(each => each.Finding), finding => finding.Id)];
         var standalone = StandaloneFindings.Read(parsed.GetRequiredValue(_options.Campaign.Store), plan, parsed.Warn);
 
@@ -140,17 +139,19 @@ public sealed class RetestCommand
         if (chosen.Count > 0)
             return await _options.RunAsync(parsed, validation with { Plan = Retest.Create(plan, chosen, areNamed: ids is not []) });
 
-        var hasValidated = stored.Nights.Where(night => night.Name == plan.Name)
-            .SelectMany(night => night.Systems.Where(system => !night.IsRetest || system.Valid != 0))
-            .Any(system => system.Name == SystemCount.NameOf(plan.Worlds[0], plan.Systems[0], isControl: false));
+        var hasValidated = flags is [] && stored.Nights.Where(night => night.Name == plan.Name)
+            .SelectMany(night => night.Systems.Where(system => !night.IsRetest || system.Valid != 0)).Any();
         output.WriteLine(VisibleText.Of(hasValidated
             ? $"There is nothing to retest: {validation.Plan.Systems[0]} has no open finding, and there is no reproducer in {folder}."
-            : $"There is nothing to retest: {trend} has no validation of {plan.Systems[0]}, and there is no reproducer in {folder}. "
-                + "Run `raft-torture validate` first."));
+            : $"There is nothing to retest: {trend} has no validation of {plan.Systems[0]} with these flags, and there is no reproducer in "
+                + $"{folder}. Run `raft-torture validate` first."));
         if (string.Join(", ", standalone.Select(finding => finding.Id)) is not "" and var others)
             output.WriteLine(VisibleText.Of($"To retest a finding of `rules` or `fuzz`, give its id: {others}"));
         if (shipped is not [])
             output.WriteLine($"To reproduce a known bug, give its id: {string.Join(", ", shipped.Select(finding => finding.Id))}");
         return hasValidated ? ExitCode.Valid : ExitCode.Unknown;
+
+        IEnumerable<string> FlagsFor(Reproducer known) =>
+            plan.MissingOptions(known).Concat(known.World == plan.Worlds[0] ? [] : [$"--world {known.World}"]);
     }
 }

@@ -197,7 +197,7 @@ internal static class TargetCommand
     private static async Task<Forecast> ForecastAsync(TestRun check, RunDirectory directory, TextWriter output, CancellationToken interrupt)
     {
         var subject = ValidationOptions.SubjectOf(check.Plan, ResolvedPlan.Resolve(check.Plan, PlanOrigin.CommandLine));
-        var plan = subject.CreateCampaign(check.Plan.System, Validation.DefaultMinutes);
+        var plan = subject.CreateCampaign(check.Plan.System, minutes: null);
         var files = RunDirectory.At(Path.Combine(directory.Path, "forecast"));
         var forecast = await ForecastRun.StartAsync(subject, plan, files, ValidationOptions.StartAsync, jobs: null, interrupt);
         interrupt.ThrowIfCancellationRequested();

@@ -10,15 +10,19 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Commands;
 
-/// <summary><c>raft-torture validate</c>, which runs all methods within one budget and gives one verdict.</summary>
+/// <summary><c>raft-torture validate</c>, which runs the suite and a search, and gives one verdict.</summary>
 public sealed class ValidateCommand
 {
     internal const string MethodCommand = "validate-case", TrendCommand = "check-trend";
 
-    private readonly Option<double> _budget = CommonOptions.Budget("The total time limit in minutes.", Validation.DefaultMinutes);
+    private readonly Flag<double?> _budget = new(
+        "--budget", "MIN",
+        $"A hard time limit in minutes. Default: the suite runs to its end, and the search until minute {Validation.DefaultMinutes}.");
+
+    private readonly Flag _isQuick = new("--quick", "Run only the suite, which is all that a valid verdict needs.");
 
     private readonly Flag<long?> _seed = new(
-        "--seed", "N", "The first seed. Default: continue after the last validation's seeds, and retest its findings.");
+        "--seed", "N", "The first seed. Default: continue after the last validation's seeds.");
 
     private readonly Option<bool> _stops = new(Validation.StopFlag) { Description = "Stop at the first finding." };
     private readonly ValidationOptions _options = new();
@@ -28,16 +32,16 @@ public sealed class ValidateCommand
         var flags = new ValidateCommand();
         var common = flags._options.Campaign;
         common.Jobs.Description = "The maximum number of parallel jobs, and of clusters within `rules` or `fuzz`. "
-            + "Default: one `fuzz` job, plus `rules` or one real-time test per two CPUs, as far as memory allows.";
+            + "Default: `rules` or `fuzz`, plus one real-time test per two CPUs, as far as memory allows.";
         var command = new DocumentedCommand(
             "validate",
             "Test a Raft implementation against the rules of the paper and under faults, and write one report. After an interruption, "
             + "run the same command again to resume.")
         {
             flags._options.System,
-            new Example("raft-torture validate my-raft.yaml", "Tests your own system for ten minutes."),
+            new Example("raft-torture validate my-raft.yaml", "Tests your own system, usually for ten minutes."),
             new Example("raft-torture validate etcd --budget 240", "Tests etcd for four hours. As root, it also simulates power cuts."),
-            { "Options", flags._budget, flags._options.Baseline, flags._stops, flags._seed, common.Jobs, common.Store },
+            { "Options", flags._isQuick, flags._budget, flags._options.Baseline, flags._stops, flags._seed, common.Jobs, common.Store },
         };
         flags._options.AddFlagsOfRun(command);
         command.Add("Results and sharding", common.Out, common.Trend, common.Part, common.DefersVerdict);
@@ -82,6 +86,6 @@ public sealed class ValidateCommand
     {
         var validation = _options.Prepare(parsed, parsed.GetValue(_budget), parsed.GetValue(_stops) ? [Validation.StopFlag] : []);
         var plan = parsed.GetValue(_seed) is { } seed ? validation.Plan with { FirstSeed = seed } : validation.Plan;
-        return _options.RunAsync(parsed, validation with { Plan = plan });
+        return _options.RunAsync(parsed, validation with { Plan = plan with { IsQuick = parsed.GetValue(_isQuick) } });
     }
 }

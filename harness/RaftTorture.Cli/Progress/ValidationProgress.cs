@@ -20,7 +20,7 @@ internal sealed class ValidationProgress(Func<CampaignCase, (string Counts, IEnu
             .Select(each => (Name: NameOf(each), Progress: soFar.IsRetest ? null : progressOf(each))).ToList();
         _ids = [.. _ids.Union(soFar.Findings.Select(finding => finding.Id)).Union(cases.SelectMany(each => each.Progress?.Findings ?? []))];
         var found = soFar.IsRetest ? Retest.Summarize(soFar.Retests.Where(each => each.Status != RetestStatus.NotTriggered)) : Found();
-        var time = Clock(elapsed) + (soFar.IsRetest ? "" : $" of {Clock(TimeSpan.FromMinutes(soFar.Plan.BudgetMinutes))}");
+        var time = Clock(elapsed) + (soFar.Plan.RunsToEnd ? "" : $" of {Clock(TimeSpan.FromMinutes(soFar.Plan.BudgetMinutes))}");
         var methods = cases.Select(each => each.Progress is var (counts, _) ? $"{each.Name}: {counts}" : each.Name);
         return ($"{time}  {Join(methods)}", Join(cases.Select(each => each.Name)));
 

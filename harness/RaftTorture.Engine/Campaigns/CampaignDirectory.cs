@@ -16,7 +16,6 @@ public sealed class CampaignDirectory
     internal const string CasesFile = "cases.jsonl";
     internal const string RerunsFile = "reruns.jsonl";
     internal const string StoriesFile = "stories.jsonl";
-    internal const string OrdersFile = "calibration.json";
 
     private const string IdentityFile = "campaign.json";
     private const string Latest = "latest";
@@ -24,7 +23,7 @@ public sealed class CampaignDirectory
     private const string TimeFormat = "yyyyMMdd'T'HHmmss.fff'Z'";
 
     private static readonly string[] OwnNames =
-        [IdentityFile, LockFile, CasesFile, RerunsFile, StoriesFile, OrdersFile, .. CampaignFiles.Names];
+        [IdentityFile, LockFile, CasesFile, RerunsFile, StoriesFile, .. CampaignFiles.Names];
 
     /// <summary>The content of its identity file if an earlier version wrote that; otherwise null.</summary>
     private readonly JsonObject? _older;
@@ -35,7 +34,7 @@ public sealed class CampaignDirectory
     /// <summary>The full path.</summary>
     public string Path { get; }
 
-    public CampaignIdentity Identity { get; }
+    public CampaignIdentity Identity { get; private set; }
 
     /// <summary>Whether the campaign is complete. A complete campaign is not resumed.</summary>
     public bool IsFinished => File.Exists(In("results.json"));
@@ -104,6 +103,26 @@ public sealed class CampaignDirectory
     public static CampaignDirectory Open(string path) =>
         Load(path) ?? throw new PlanException($"{path} is not the directory of a campaign: it has no {IdentityFile}");
 
+    /// <summary>Gives an unfinished validation today's plan, with its own seeds and findings. Its suite then starts over.</summary>
+    /// <remarks>The caller must have claimed the directory.</remarks>
+    public void Resume(CampaignPlan today)
+    {
+        if (IsFinished || Summarize(isComplete: false) is not ValidationSummary { Lines: [.., var last] } before)
+            return;
+        var (plan, found) = (Identity.Plan, before.Findings.Select(before.ReproducerOf));
+        today = today with
+        {
+            FirstSeed = plan.FirstSeed,
+            Build = plan.Build,
+            Baseline = plan.Baseline,
+
+            // All shards must agree on the list that they divide.
+            Known = Identity.Shard == Shard.Whole ? [.. (today.Known ?? []).UnionBy(found, known => known.Id)] : plan.Known,
+        };
+        Identity = Identity with { Plan = today, ResumedAt = last.Case + 1 };
+        AtomicFile.Write(In(IdentityFile), Identity.Json);
+    }
+
     /// <summary>Whether a directory holds a campaign.</summary>
     public static bool Exists(string path) => File.Exists(System.IO.Path.Combine(path, IdentityFile));
 
@@ -135,10 +154,11 @@ public sealed class CampaignDirectory
     public CampaignResults Journal(Action<string>? notice = null)
     {
         var recorded = RecordedCases(notice);
-        return new(
+        var journal = new CampaignResults(
             [.. recorded, .. IsFinished ? [] : CutOff(recorded)],
             JsonLines.Read<CaseResult>(In(RerunsFile), notice),
             JsonLines.Read<ShrunkFailure>(In(StoriesFile), notice));
+        return journal.ResumedAt(Identity.ResumedAt);
     }
 
     internal IReadOnlyList<CaseResult> RecordedCases(Action<string>? notice = null) => _older is null || Identity.Plan.Methods is null

@@ -20,6 +20,9 @@ public sealed record CampaignIdentity(CampaignPlan Plan, string Program, Shard S
     /// <summary>When the campaign began; null if it is not known.</summary>
     public DateTimeOffset? Began { get; init; }
 
+    /// <summary>The number of the first case since a validation was last resumed.</summary>
+    public int ResumedAt { get; init; }
+
     internal bool IsOlder => Version < CurrentVersion;
 
     internal string Json => JsonSerializer.Serialize(this, RunJson.Document);

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Diagnostics;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
@@ -21,52 +20,26 @@ public sealed class CampaignRun(
     /// </summary>
     private const double RunShare = 0.8;
 
-    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(0.25);
-
     private readonly Stopwatch _watch = Stopwatch.StartNew();
     private readonly Dictionary<string, ICaseRunner> _runners = [];
-    private volatile ImmutableList<CampaignCase> _running = [];
-
-    /// <summary>The cases that have begun and not ended.</summary>
-    public IReadOnlyList<CampaignCase> Running => _running;
-
-    /// <summary>Null unless the campaign is a <see cref="Validation"/> that has begun.</summary>
-    public ValidationSchedule? Schedule { get; private set; }
-
-    /// <summary>How much of the budget the preparations have used.</summary>
-    public TimeSpan Spent { get; init; }
-
-    /// <summary>For tests; null for the real time since the start.</summary>
-    internal Func<TimeSpan>? Clock { get; init; }
 
     private TimeSpan Budget => TimeSpan.FromMinutes(plan.BudgetMinutes);
 
-    private TimeSpan Elapsed => Clock?.Invoke() ?? (Spent + _watch.Elapsed);
+    private TimeSpan Elapsed => _watch.Elapsed;
 
     /// <param name="interrupt">Ends the campaign early. It can be resumed.</param>
     /// <returns>True if the campaign is complete: every case ran and every failure was examined, or the time was up.</returns>
     public async Task<bool> PlayAsync(CancellationToken interrupt)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
-        Schedule = plan.Methods is null ? null : new ValidationSchedule(plan, shard, directory.Journal().Results, () => Elapsed)
-        {
-            ExtraSlots = RunnerOf(plan.Worlds[0]).Jobs.ExtraSlots,
-        };
         using (var journal = JsonLines.Continue<CaseResult>(directory.In(CampaignDirectory.CasesFile)))
         {
-            foreach (var line in directory.CutOff(directory.RecordedCases()))
-                journal.Append(line);
             foreach (var (index, world) in plan.Worlds.Index())
-                await RunCasesAsync(
-                    (ICaseSchedule?)Schedule ?? ScheduleOf(world, plan.Worlds.Length - index), RunnerOf(world), journal, stop);
+                await RunCasesAsync(ScheduleOf(world, plan.Worlds.Length - index), RunnerOf(world), journal, stop);
         }
 
-        if (!plan.IsRetest && Schedule is not { SoFar.HasStopped: true } && directory.Trouble is null)
-        {
-            await new FailureTriage(plan, shard, directory, RunnerOf, report)
-                .ExamineAsync(() => Budget - (Schedule?.Elapsed ?? Elapsed), interrupt);
-        }
-
+        if (directory.Trouble is null)
+            await new FailureTriage(plan, shard, directory, RunnerOf, report).ExamineAsync(() => Budget - Elapsed, interrupt);
         return !stop.IsCancellationRequested;
     }
 
@@ -81,10 +54,15 @@ public sealed class CampaignRun(
         }
         catch (Exception failure) when (failure is not (PlanException or OperationCanceledException))
         {
-            var sentence = $"the run failed with an error: {failure.Message.ReplaceLineEndings(" ")}";
-            return (new(each.Number, Validity.Unknown) { IsHarnessFailure = true, Sentence = sentence }, Overload.None);
+            return (HarnessFailure(each, failure), Overload.None);
         }
     }
+
+    internal static CaseResult HarnessFailure(CampaignCase each, Exception failure) => new(each.Number, Validity.Unknown)
+    {
+        IsHarnessFailure = true,
+        Sentence = $"the run failed with an error: {failure.Message.ReplaceLineEndings(" ")}",
+    };
 
     /// <summary>One for each world, so that shrinking knows what the runs have shown about the machine.</summary>
     private ICaseRunner RunnerOf(string world) =>
@@ -99,48 +77,25 @@ public sealed class CampaignRun(
         return new WorldSchedule(plan, world, [.. cases], () => until - Elapsed, report);
     }
 
-    private Task RunCasesAsync(ICaseSchedule schedule, ICaseRunner runner, JsonLineWriter<CaseResult> journal, CancellationTokenSource stop)
+    private Task RunCasesAsync(WorldSchedule schedule, ICaseRunner runner, JsonLineWriter<CaseResult> journal, CancellationTokenSource stop)
     {
-        var (interrupt, isWritable) = (stop.Token, true);
-        return runner.Jobs.RunAsync(Next, RunAsync, Record, each => SystemName.Parse(each.System).Name);
-
-        CampaignCase? Next()
-        {
-            var next = interrupt.IsCancellationRequested ? null : schedule.TakeNext(_running, runner.Jobs.Limit);
-            if (next is { Method: not null })
-                Append(new(next.Number, Validity.Unknown) { Ran = next.WithoutHints(), HasOnlyBegun = true });
-            _running = next is null ? _running : _running.Add(next);
-            PassOnOrders();
-            return next;
-        }
-
-        async Task<(CaseResult?, Overload)> RunAsync(CampaignCase each)
-        {
-            using var end = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
-            var playing = TryPlayAsync(runner, each, end.Token);
-            while (!await playing.EndsWithinAsync(PollInterval))
-            {
-                if (schedule.MustEnd(each))
-                    await end.CancelAsync();
-            }
-
-            return await playing;
-        }
+        var isWritable = true;
+        return runner.Jobs.RunAsync(
+            () => stop.IsCancellationRequested ? null : schedule.TakeNext(runner.Jobs.Limit),
+            each => TryPlayAsync(runner, each, stop.Token), Record, each => SystemName.Parse(each.System).Name);
 
         void Record(CampaignCase each, CaseResult? result)
         {
-            _running = _running.Remove(each);
             if (result is { Validity: not Validity.Valid } && (result.Trouble ?? FullDisk.Find(directory.Path)) is not null)
             {
                 StopForFullDisk();
-                result = result.Validity == Validity.Invalid || each.Method is not null
-                    ? result with { IsInterrupted = each.Method is not null, IsHarnessFailure = false }
-                    : null;
+                result = result.Validity == Validity.Invalid ? result : null;
             }
 
-            if (result is not null)
-                Append(schedule.Add(each, result));
-            PassOnOrders();
+            if (result is null)
+                return;
+            schedule.Add(each, result);
+            Append(result);
         }
 
         // A write that fails may leave half a line, which only the end of a journal may have.
@@ -163,18 +118,11 @@ public sealed class CampaignRun(
             directory.Trouble = FullDisk.Describe(directory.Path);
             stop.Cancel();
         }
-
-        void PassOnOrders()
-        {
-            if (Schedule is not null)
-                runner.Follow(Schedule.OrdersFor(_running));
-        }
     }
 }
 
 /// <summary>The cases of a campaign in one world, in their order, until the time is up. It reports the progress.</summary>
 internal sealed class WorldSchedule(CampaignPlan plan, string world, CampaignCase[] cases, Func<TimeSpan> timeLeft, Action<string> report)
-    : ICaseSchedule
 {
     /// <summary>With fewer results the variance of the durations is unknown.</summary>
     private const int MinForEstimate = 5;
@@ -186,15 +134,13 @@ internal sealed class WorldSchedule(CampaignPlan plan, string world, CampaignCas
     private readonly Stopwatch _sinceReport = Stopwatch.StartNew();
     private int _taken, _limit = 1;
 
-    public CampaignCase? TakeNext(IReadOnlyCollection<CampaignCase> running, int limit)
+    public CampaignCase? TakeNext(int limit)
     {
         _limit = limit;
         return _taken < cases.Length && timeLeft() >= TimeSpan.Zero ? cases[_taken++] : null;
     }
 
-    public bool MustEnd(CampaignCase each) => false;
-
-    public CaseResult Add(CampaignCase each, CaseResult result)
+    public void Add(CampaignCase each, CaseResult result)
     {
         _played.Add((each, result));
         if (_sinceReport.Elapsed >= ReportInterval)
@@ -202,8 +148,6 @@ internal sealed class WorldSchedule(CampaignPlan plan, string world, CampaignCas
             _sinceReport.Restart();
             report($"{world}: {_played.Count} of {cases.Length} runs, {Counts()}; {Estimate(timeLeft().TotalSeconds)}");
         }
-
-        return result;
     }
 
     private static string Words(double seconds) => seconds < 100 ? $"{seconds:0} s" : $"{seconds / 60:0} min";
@@ -257,33 +201,26 @@ internal sealed class FailureTriage(
 
         // Without shrunk runs, each signature is a bug of its own.
         var bugs = CampaignSummary.Of(plan, shard, journal with { Stories = [] }).Findings;
-        Finding[] open =
-        [
-            .. bugs.Where(bug => !shrunk.Contains(bug.Case.Number) && (bug.Case.Method is null || ValidationSchedule.NeedsShrinking(bug)))
-                .OrderBy(bug => bug.IsControl),
-        ];
+        var open = bugs.Where(bug => !shrunk.Contains(bug.Case.Number)).OrderBy(bug => bug.IsControl).ToList();
         foreach (var (index, bug) in open.Index().TakeWhile(_ => !interrupt.IsCancellationRequested))
         {
-            if (bug.Case.Method is not null && timeLeft() <= TimeSpan.Zero)
-                return;
             report($"examining {bug.Case}: {bug.Example.Id}");
             var runner = runners(bug.Case.World);
             var shares = bug.Directory is null ? 1 : Math.Max(1, open.Skip(index).Count(other => !other.IsControl));
-            using var end = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
-            if (bug.Case.Method is not null)
-                end.CancelAfter(TimeSpan.FromTicks(Math.Max(0, timeLeft().Ticks))); // A validation keeps its budget.
-            if (await TryShrinkAsync(runner, bug, timeLeft() / shares, end.Token) is not { } story)
+            if (await TryShrinkAsync(runner, bug, timeLeft() / shares, report, interrupt) is not { } story)
                 await RerunAsync(runner, bug, reruns, timeLeft, interrupt);
             else if (!interrupt.IsCancellationRequested)
                 stories.Append(story);
         }
     }
 
-    private async Task<ShrunkFailure?> TryShrinkAsync(ICaseRunner runner, Finding bug, TimeSpan budget, CancellationToken end)
+    /// <inheritdoc cref="ICaseRunner.ShrinkAsync"/>
+    public static async Task<ShrunkFailure?> TryShrinkAsync(
+        ICaseRunner runner, Finding bug, TimeSpan budget, Action<string> report, CancellationToken interrupt)
     {
         try
         {
-            return await runner.ShrinkAsync(bug, budget, report, end);
+            return await runner.ShrinkAsync(bug, budget, report, interrupt);
         }
         catch (Exception failure) when (failure is not OperationCanceledException || bug.Case.Method is not null)
         {
@@ -292,11 +229,10 @@ internal sealed class FailureTriage(
         }
     }
 
-    /// <summary>A validation repeats nothing: its answer has no rates.</summary>
     private Task RerunAsync(
         ICaseRunner runner, Finding bug, JsonLineWriter<CaseResult> journal, Func<TimeSpan> timeLeft, CancellationToken interrupt) =>
         runner.Jobs.ForEachAsync(
-            Enumerable.Repeat(bug.Case, bug.Case.Method is null ? plan.Reruns : 0).Skip(bug.Reruns.Count)
+            Enumerable.Repeat(bug.Case, plan.Reruns).Skip(bug.Reruns.Count)
                 .TakeWhile(_ => timeLeft() > TimeSpan.Zero && !interrupt.IsCancellationRequested),
             each => CampaignRun.TryPlayAsync(runner, each, interrupt),
             (_, again) =>

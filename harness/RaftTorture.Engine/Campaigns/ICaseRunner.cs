@@ -12,11 +12,6 @@ public interface ICaseRunner
     /// <returns>The result; null if the run was interrupted, so that its result is unknown.</returns>
     Task<(CaseResult? Result, Overload Overload)> PlayAsync(CampaignCase each, CancellationToken interrupt);
 
-    /// <summary>Passes the orders of a validation's schedule on to the sweeps that are running, or start next.</summary>
-    void Follow(SweepOrders orders)
-    {
-    }
-
     /// <summary>Shrinks the first failure of a bug.</summary>
     /// <param name="budget">After this time, the smallest plan so far is returned.</param>
     /// <param name="report">Receives progress messages, one line each.</param>

@@ -114,6 +114,10 @@ internal static class OlderCampaigns
 
     private static T? Read<T>(JsonNode? node) => node is null ? default : node.Deserialize<T>(RunJson.Line);
 
+    private static BaselineResult? Comparison(JsonNode? stored) => Read<string>(stored?["status"]) == "not-reproduced"
+        ? new(BaselineStatus.Unconfirmed, Read<string>(stored!["basis"])!)
+        : Read<BaselineResult>(stored);
+
     private static IEnumerable<JsonNode> List(JsonNode? parent, string name) =>
         ((parent as JsonObject)?[name] as JsonArray ?? []).OfType<JsonNode>();
 
@@ -208,12 +212,12 @@ internal static class OlderCampaigns
                 return test;
             var compared = each.Known is not null && openIds.Contains(failure.Id)
                 ? new(BaselineStatus.Open, "its test failed on the baseline earlier")
-                : Read<BaselineResult>(details["baseline"]?[failure.Id]) ?? failure.StoredComparison;
+                : Comparison(details["baseline"]?[failure.Id]) ?? failure.StoredComparison;
             return test with { Outcome = failure with { StoredComparison = compared } };
         }
 
         static TestResult Entry(JsonNode entry) => Read<TestResult>(entry) is var test && test!.Failure is { } failure
-            ? test with { Outcome = failure with { StoredComparison = Read<BaselineResult>(entry["outcome"]!["baseline"]) } }
+            ? test with { Outcome = failure with { StoredComparison = Comparison(entry["outcome"]!["baseline"]) } }
             : test;
     }
 

@@ -50,6 +50,8 @@ internal static partial class ReproducerYaml
             ("seed", finding.Plan is null && finding.Method != Method.Check ? Text(finding.Seed) : null),
             ("reproduced", finding.Rate is { Runs: > 0 } rate ? Text(rate) : null),
             ("failed-on", finding.FailedOn is { } build ? Quoted(build) : null),
+            ("failed-with", finding.FailedWith is { } files ? Mapping([.. files.Select(e => (e.Key, (YamlNode?)Quoted(e.Value)))]) : null),
+            ("options", List(finding.Options ?? [])),
         ];
         return Header + YamlFile.TextOf(Mapping(fields));
 
@@ -68,7 +70,7 @@ internal static partial class ReproducerYaml
         var fields = new YamlFieldReader(file, "a reproducer", YamlFile.RootOf(yaml, file))
             .Only([
                 "id", "title", "trigger", "needs", .. Tests, "steps", "snapshot-threshold", "trial", "after-rules", "write-back", "seed",
-                "reproduced", "failed-on",
+                "reproduced", "failed-on", "failed-with", "options",
             ]);
         var id = fields.Demand("id");
         if (!Id().IsMatch(id))
@@ -85,6 +87,8 @@ internal static partial class ReproducerYaml
             Needs = fields.Has("needs") ? NeedsOf(fields) : null,
             Rate = RateOf(fields),
             FailedOn = fields.Text("failed-on"),
+            FailedWith = fields.Fields("failed-with") is { } files ? files.Names.ToDictionary(path => path, files.Demand) : null,
+            Options = fields.Has("options") ? fields.Texts("options") : null,
             IsSaved = true,
         };
         finding = test switch

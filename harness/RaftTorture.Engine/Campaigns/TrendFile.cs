@@ -40,16 +40,38 @@ public static class TrendFile
         }
     }
 
-    /// <summary>
-    /// Reads a trend that a campaign will replace, and refuses it if one of its images would replace a file of the user's.
-    /// </summary>
-    /// <inheritdoc cref="Read"/>
-    public static Trend Open(string path)
+    /// <summary>Reads the trend for a plan. The findings of a validation may be under another spelling of the path of its target file.</summary>
+    /// <inheritdoc cref="Read(string)"/>
+    public static Trend Read(string path, CampaignPlan plan)
     {
-        var trend = Read(path);
+        if (plan.Methods is null)
+            return Read(path);
+        var system = plan.Systems[0];
+        return Read(path).Rename(plan, other => Path.GetFullPath(other) == Path.GetFullPath(system)
+            || (Path.GetFileName(other) == Path.GetFileName(system) && !File.Exists(SystemName.Parse(other).Name)));
+    }
+
+    /// <summary>Refuses a trend that cannot be read or replaced, or whose images would replace a file of the user's.</summary>
+    /// <exception cref="PlanException">A night could not be added.</exception>
+    public static void DemandWritable(string path)
+    {
+        Read(path);
         OutputFile.Chart.Demand(ChartOf(path));
         OutputFile.Chart.Demand(BadgeOf(path));
-        return trend;
+        try
+        {
+            var file = OutputFile.Resolve(path);
+            file.Directory!.Create();
+            using var _ = Lock(file);
+            if (file is { Exists: true, Length: > 0 })
+                Replace(file, [File.ReadAllText(file.FullName)]);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new PlanException(
+                $"the trend {path} cannot be replaced, so the findings would be lost: {failure.Message.TrimEnd('.')}. "
+                + "Make its folder writable, mount that folder in place of the file, or give another file with --trend");
+        }
     }
 
     /// <summary>Adds a campaign, unless the file has it already: a finished campaign may be run again.</summary>
@@ -63,7 +85,7 @@ public static class TrendFile
             var file = OutputFile.Resolve(path);
             file.Directory!.Create();
             using (Lock(file))
-                trend = Write(file, Read(path).After(outcome, DateTimeOffset.UtcNow));
+                trend = Write(file, Read(path, outcome.Plan).After(outcome, DateTimeOffset.UtcNow));
             var latest = trend.Nights[^1];
             OutputFile.Chart.Write(ChartOf(path), TrendChart.Render(trend.Nights));
             OutputFile.Chart.Write(BadgeOf(path), FindingLives.Badge(trend.LivesOf(latest.Name), latest.Validity));
@@ -93,17 +115,17 @@ public static class TrendFile
         if (file is { Exists: true, Length: 0 })
             File.WriteAllText(file.FullName, string.Concat(lines));
         else
-            AtomicFile.Write(file.FullName, lines, Prepare);
+            Replace(file, lines);
         return trend;
-
-        void Prepare(string draft)
-        {
-            using var written = new FileStream(draft, FileMode.Open, FileAccess.Write);
-            written.Flush(flushToDisk: true);
-            if (file.Exists && !OperatingSystem.IsWindows())
-                File.SetUnixFileMode(draft, file.UnixFileMode);
-        }
     }
+
+    private static void Replace(FileInfo file, IEnumerable<string> text) => AtomicFile.Write(file.FullName, text, draft =>
+    {
+        using var written = new FileStream(draft, FileMode.Open, FileAccess.Write);
+        written.Flush(flushToDisk: true);
+        if (file.Exists && !OperatingSystem.IsWindows())
+            File.SetUnixFileMode(draft, file.UnixFileMode);
+    });
 
     private static string ChartOf(string path) => Path.ChangeExtension(path, ".svg");
 

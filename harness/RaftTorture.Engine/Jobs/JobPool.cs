@@ -27,9 +27,6 @@ public sealed class JobPool(int? jobs, Action<string> report)
     /// <summary>How many jobs may run at once now.</summary>
     public int Limit { get; private set; } = jobs ?? 1;
 
-    /// <summary>How many jobs may run besides the limit, even on an overloaded machine. The caller decides which jobs get them.</summary>
-    internal int ExtraSlots { get; init; }
-
     internal int Cores { get; init; } = Environment.ProcessorCount;
 
     internal long MemoryBytes { get; init; } = MachineCapacity.Read().AvailableBytes;
@@ -101,7 +98,7 @@ public sealed class JobPool(int? jobs, Action<string> report)
 
         bool StartJobs()
         {
-            while (running.Count < Limit + ExtraSlots && !running.Values.Any(other => other.RunsAlone))
+            while (running.Count < Limit && !running.Values.Any(other => other.RunsAlone))
             {
                 if (waiting.Count == 0 && next() is { } fresh)
                     waiting.Enqueue((fresh, IsRepeat: false));

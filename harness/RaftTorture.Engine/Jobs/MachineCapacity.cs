@@ -14,9 +14,6 @@ internal sealed record MachineCapacity(int Cores, long AvailableBytes)
 
     public int LockstepClusters => Limit(Cores + 2, AvailableBytes * 2 / 3 / BytesPerLockstepCluster);
 
-    /// <summary>The rules of a validation run beside its search, with the memory that the real-time runs get afterwards.</summary>
-    public int RuleClustersBesideSearch => Limit(Cores + 2, AvailableBytes / 3 / BytesPerLockstepCluster);
-
     public int RunsBesideLockstep => Limit(Cores / 2, AvailableBytes / 3 / BytesPerRun);
 
     /// <summary>Reads what this machine has now.</summary>

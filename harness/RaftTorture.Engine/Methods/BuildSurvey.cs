@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
@@ -6,55 +5,67 @@ using RaftTorture.Engine.Sweeps;
 using RaftTorture.Lockstep;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
-using RaftTorture.Worlds.Lockstep;
+using RaftTorture.Systems;
 
 namespace RaftTorture.Engine.Methods;
 
 /// <summary>Starts a cluster once, to see whether it starts and which files its nodes use.</summary>
 /// <param name="startAsync">Runs the <see cref="MethodRun"/> of a directory, and returns the reason if it failed, or else null.</param>
-public sealed partial class BuildSurvey(Func<Plan, RunDirectory, CancellationToken, Task<string?>> startAsync)
+public sealed class BuildSurvey(Func<Plan, RunDirectory, CancellationToken, Task<string?>> startAsync)
 {
-    private const string LogName = "files.log";
-
     /// <summary>Identifies the tested build and its baseline, and gives each subject its <see cref="ValidationSubject.Build"/>.</summary>
-    /// <param name="notice">Receives a line if both builds are equal.</param>
-    /// <returns>The plan with their ids, and with the commit.</returns>
+    /// <returns>The plan with their fingerprints, and with the commit.</returns>
     /// <exception cref="PlanException">The baseline does not start, or choosing it has no effect.</exception>
-    public async Task<CampaignPlan> IdentifyAsync(
-        ValidationSubject subject, CampaignPlan plan, Action<string> notice, CancellationToken interrupt)
+    public async Task<CampaignPlan> IdentifyAsync(ValidationSubject subject, CampaignPlan plan, CancellationToken interrupt)
     {
-        var (name, flags) = (SystemName.Parse(plan.Systems[0]), RealCases.SystemFlags(plan.RunFlags).ToList());
+        var (name, began) = (SystemName.Parse(plan.Systems[0]), DateTime.UtcNow);
         var commit = File.Exists(name.Name) ? SourceCommit.Of(name.Name) : null;
         ValidationSubject[] subjects = subject.Baseline is null ? [subject] : [subject, subject.Baseline];
-        var used = await Task.WhenAll(subjects.Select(each => ListFilesAsync(each, plan, isBaseline: each != subject, interrupt)));
-        subject.Build = new([.. subject.NamedFiles, .. used[0]], [.. flags, .. subject.Images], commit);
+        var read = await Task.WhenAll(subjects.Select(each => ListFilesAsync(each, plan, isBaseline: each != subject, interrupt)));
+        foreach (var (each, files) in subjects.Zip(read))
+        {
+            // The target file may also name a file that the nodes write, such as their log.
+            var named = each.NamedFiles.Where(file => TestedBuild.IsOlder(file, began));
+            each.Build = new([.. named, .. files], [.. RealCases.SystemFlags(plan.RunFlags), .. each.Images]);
+        }
+
         plan = plan with
         {
-            Build = subject.Build.Id,
+            Build = subject.Build!.Hash,
             Commit = commit?.PublicHash,
             Folder = commit is null ? null : Path.GetRelativePath(commit.Root, Environment.CurrentDirectory),
         };
         if (subject.Baseline is not { } older)
             return plan;
-
-        // Only a baseline in a checkout of its own has a commit.
         var version = plan.Baseline!.Version;
-        var source = SystemName.IsPath(version) ? SourceCommit.Of(version) : null;
-        older.Build = new([.. older.NamedFiles, .. used[1]], [.. flags, .. older.Images], source?.Root == commit?.Root ? null : source);
-        var hasSameFiles = used[0] is []
-            ? subject.Build.Files.ToHashSet().SetEquals(older.Build.Files)
-            : used[0].ToHashSet().SetEquals(used[1]);
-        if (hasSameFiles && older.Images is [] && !IsNamedAlike(name, version, subject.Build) && !interrupt.IsCancellationRequested)
+        var hasSameFiles = read[0] is [] ? subject.Build.Files.ToHashSet().SetEquals(older.Build!.Files) : read[0].ToHashSet().SetEquals(read[1]);
+        var shared = read[0].Intersect(read[1]).Except(subject.NamedFiles.Select(Path.GetFullPath));
+        var problem = hasSameFiles ? "the same files as the tested build"
+            : shared.FirstOrDefault(file => HasOwnCopy(version, file)) is { } borrowed ? $"{borrowed} of the tested build, and not its own"
+            : null;
+        if (problem is not null && older.Images is [] && !IsNamedAlike(name, version, subject.Build) && !interrupt.IsCancellationRequested)
         {
             throw new PlanException(
-                $"the baseline {version} runs the same files as the tested build, so it would hide every regression: "
-                + "let {version} choose the program in the target file, or give the path of the older program");
+                $"the baseline {version} runs {problem}, so it would hide regressions: "
+                + "let {version} choose the program in the target file, or give the path of an older program that loads its own code");
         }
 
-        var isEqual = older.Build.Hash == subject.Build.Hash;
-        if (isEqual)
-            notice($"the baseline {version} is equal to the tested build, so every failure is an open bug");
-        return plan with { Baseline = new(version, isEqual ? subject.Build.Id : older.Build.Id) };
+        // Equal fingerprints do not show that the builds are equal, so the results of a baseline always have an id of their own.
+        return plan with { Baseline = new(version, $"baseline {older.Build!.Hash}") };
+    }
+
+    /// <summary>Whether the folders of a baseline have another version of a file, as <c>old/src/raft.py</c> is of <c>src/raft.py</c>.</summary>
+    private static bool HasOwnCopy(string baseline, string file)
+    {
+        if (!SystemName.IsPath(baseline))
+            return false;
+        var (own, other) = (Path.GetFullPath(baseline).Split('/'), file.Split('/'));
+        var common = own.AsSpan().CommonPrefixLength(other);
+        var copies =
+            from depth in Enumerable.Range(common + 1, Math.Max(0, own.Length - common))
+            from skipped in Enumerable.Range(common, 2)
+            select string.Join('/', [.. own[..depth], .. other.Skip(skipped)]);
+        return common > 1 && copies.Any(copy => File.Exists(copy) && Installation.HashOf(copy) != Installation.HashOf(file));
     }
 
     /// <summary>Whether the user has named the tested build as its own baseline.</summary>
@@ -86,7 +97,7 @@ public sealed partial class BuildSurvey(Func<Plan, RunDirectory, CancellationTok
 
         async Task<string?> StartAsync(Method method)
         {
-            var (folder, began) = (Directory.CreateTempSubdirectory("raft-torture-survey-").FullName, DateTime.UtcNow);
+            var folder = Directory.CreateTempSubdirectory("raft-torture-survey-").FullName;
             try
             {
                 var each = new CampaignCase(0, plan.Worlds[0], plan.Systems[0], null, null, Seed: 1)
@@ -96,12 +107,11 @@ public sealed partial class BuildSurvey(Func<Plan, RunDirectory, CancellationTok
                     TimeLimitSeconds = Validation.DefaultMinutes * 60,
                 };
                 var (run, directory) = (subject.PlanOf(each, plan), RunDirectory.At(Path.Combine(folder, "run")));
-                MethodRun.Prepare(directory, run, new(each, Jobs: 1) { IsSurvey = true });
+                MethodRun.Prepare(directory, run, new(each, Jobs: 1) { IsSurvey = true, LogsFiles = !subject.RunsFromImages });
                 var problem = await startAsync(run, directory, interrupt);
-                var log = Path.Combine(directory.Path, LogName);
-                if (File.Exists(log) && !subject.RunsFromImages)
-                    files.AddRange(OfBuild(BoundedLineReader.ReadCut(log), folder, began));
-                var result = MethodRun.ReadReport(directory)?.Result;
+                var report = MethodRun.ReadReport(directory);
+                files.AddRange(report?.Files ?? []);
+                var result = report?.Result;
                 return result is { Validity: Validity.Valid } ? null : result?.Sentence ?? problem ?? "it left no result";
             }
             finally
@@ -112,7 +122,7 @@ public sealed partial class BuildSurvey(Func<Plan, RunDirectory, CancellationTok
     }
 
     /// <summary>Starts the nodes in the process of the survey, and stops them as soon as they run.</summary>
-    internal static async Task<CaseResult> StartNodesAsync(TestRun template, RunDirectory files, CancellationToken interrupt)
+    internal static async Task<CaseResult> StartNodesAsync(TestRun template, Action<string> clusterEnded, CancellationToken interrupt)
     {
         if (!template.Plan.Traits().IsStepped)
         {
@@ -120,10 +130,14 @@ public sealed partial class BuildSurvey(Func<Plan, RunDirectory, CancellationTok
             return new(0, Validity.Valid);
         }
 
-        Environment.SetEnvironmentVariable(SteppedNode.FileLogVariable, Path.Combine(files.Path, LogName));
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
         var (sweep, hasStarted) = (Sweep.For(template with { WritesReport = _ => false }), false);
-        (sweep.Jobs, sweep.ClusterEnded) = (1, () => _ = stop.CancelAsync());
+        sweep.Jobs = 1;
+        sweep.ClusterEnded = (directory, isOnBaseline) =>
+        {
+            clusterEnded(directory);
+            _ = stop.CancelAsync();
+        };
         sweep.ClusterStarted = () =>
         {
             hasStarted = true;
@@ -132,20 +146,4 @@ public sealed partial class BuildSurvey(Func<Plan, RunDirectory, CancellationTok
         var run = await sweep.RunAsync(stop.Token);
         return new(0, hasStarted ? Validity.Valid : Validity.Unknown) { Sentence = run.Record.Verdict.Summary };
     }
-
-    /// <summary>Keeps the files that belong to a build, and not to the machine, to the cluster, or to what the nodes write.</summary>
-    /// <param name="folder">It has the nodes' data and configuration.</param>
-    internal static IEnumerable<string> OfBuild(IEnumerable<string> opened, string folder, DateTime began) =>
-        from path in opened.Distinct()
-        where !OfMachine().IsMatch(path) && !path.StartsWith(folder, StringComparison.Ordinal)
-        let source = PythonCache().Replace(path, "/${module}.py")
-        where File.Exists(source) && File.GetLastWriteTimeUtc(source) is var written && (written < began || written > DateTime.UtcNow)
-        select source;
-
-    [GeneratedRegex(@"^/(proc|sys|dev|run)/|^/etc/(hosts|hostname|resolv\.conf|machine-id|passwd|group|ld\.so\.cache)$")]
-    private static partial Regex OfMachine();
-
-    /// <summary>Python reads a module from its cache if it has one, and from its source otherwise.</summary>
-    [GeneratedRegex(@"/__pycache__/(?<module>[^/.]+)\.[^/]*\.pyc$")]
-    private static partial Regex PythonCache();
 }

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Artifacts;
-using RaftTorture.Engine.Jobs;
 using RaftTorture.Lockstep;
 using RaftTorture.Running.Files;
 using RaftTorture.Running.Lockstep;
@@ -14,6 +13,9 @@ namespace RaftTorture.Engine.Methods;
 /// <summary>Runs the <see cref="ForecastTrial"/> on a real cluster, to make a <see cref="Forecast"/>.</summary>
 public static class ForecastRun
 {
+    /// <summary>A system that is not calibrated by then is calibrated by its first sweep.</summary>
+    private const int TimeLimitSeconds = 210;
+
     /// <summary>The share of its time limit after which it gives up its episodes. Only the calibration may take all of it.</summary>
     private const double EpisodeShare = 0.4;
 
@@ -33,7 +35,7 @@ public static class ForecastRun
         var each = new CampaignCase(0, plan.Worlds[0], plan.Systems[0], null, null, plan.FirstSeed)
         {
             Method = Method.Fuzz,
-            TimeLimitSeconds = Validation.TimeLimitSeconds(plan, Method.Fuzz),
+            TimeLimitSeconds = TimeLimitSeconds,
         };
         try
         {
@@ -95,7 +97,7 @@ public static class ForecastRun
     private static Forecast Predict(SteppedTrial trial, TestRun run, TimeSpan calibration, int? jobs)
     {
         var (c, system) = (trial.Conductor, run.System ?? SystemCatalog.Find(run.Plan));
-        var speedup = new ClusterAdmission(MachineCapacity.Read(), c.Profile.Cost).SpeedupOfRules(jobs);
+        var speedup = Math.Min(Environment.ProcessorCount, jobs ?? int.MaxValue);
         return new()
         {
             Observations = [.. ForecastTrial.Describe(trial)],

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Text.Json;
 using RaftTorture.Campaigns;
@@ -30,6 +31,8 @@ public sealed class MethodRun
 
     private readonly RunDirectory _files;
     private readonly MethodRequest _request;
+    private readonly DateTime _began = DateTime.UtcNow;
+    private ImmutableHashSet<string> _readFiles = [];
     private MethodRun(RunDirectory files, MethodRequest request) => (_files, _request) = (files, request);
 
     private CampaignCase Case => _request.Case;
@@ -61,11 +64,13 @@ public sealed class MethodRun
     public async Task RunAsync(TestRun template, CancellationToken interrupt)
     {
         template = template with { CreateDirectory = () => _files };
+        if (_request.LogsFiles)
+            TestedBuild.LogFiles();
         try
         {
             Write(Case.Method switch
             {
-                _ when _request.IsSurvey => new(await BuildSurvey.StartNodesAsync(template, _files, interrupt)),
+                _ when _request.IsSurvey => new(await BuildSurvey.StartNodesAsync(template, cluster => NoteFiles(cluster, false), interrupt)),
                 _ when _request.IsForecast => await ForecastRun.RunAsync(template, _request.Jobs, interrupt),
                 Method.Check => new(await CheckAsync(template, interrupt)),
                 Method.Rules or Method.Fuzz => await SweepAsync(template, interrupt),
@@ -165,7 +170,14 @@ public sealed class MethodRun
         var result = report.Result.WithEvidence(seen => seen with { NeedsRoot = NeedsRoot(seen) });
         var hasFiles = Case.IsSweep || result.Occurrences.Any();
         result = ForBuild(Case, result with { Directory = hasFiles ? "." : result.Directory }, _request.Build);
-        AtomicFile.Write(ReportPath(_files), JsonSerializer.Serialize(report with { Result = result }, RunJson.Line));
+        AtomicFile.Write(ReportPath(_files), JsonSerializer.Serialize(report with { Result = result, Files = [.. _readFiles] }, RunJson.Line));
+    }
+
+    private void NoteFiles(string cluster, bool isOnBaseline)
+    {
+        var read = TestedBuild.TakeLog(cluster, _began);
+        if (!isOnBaseline)
+            ImmutableInterlocked.Update(ref _readFiles, files => files.Union(read));
     }
 
     /// <summary>A real-time test chooses its faults from those that it can inject, so its seed means another test without root.</summary>
@@ -184,12 +196,11 @@ public sealed class MethodRun
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
         var (sweep, watch) = (Sweep.For(template), Stopwatch.StartNew());
         (sweep.Jobs, sweep.Case, sweep.Profile) = (_request.Jobs, Case, _request.Habits ?? new());
-        sweep.ReadOrders = _request.OrdersPath is { } path ? () => Read<SweepOrders>(path) ?? new() : null;
-        (sweep.Changed, sweep.RepeatShare) = (Report, _request.IsRetest ? 1 : Validation.RepeatShare);
+        (sweep.Changed, sweep.ClusterEnded) = (Report, NoteFiles);
         if (_request.Baseline is { } older)
         {
             sweep.Baseline = ResolvedPlan.Resolve(template.Plan with { System = older.Version }, PlanOrigin.File);
-            sweep.Compared = new(Case.Compared, [], _request.Build, older.Fingerprint);
+            sweep.Compared = new([], Case.Compared, _request.Build, older.Fingerprint);
         }
 
         var run = await sweep.RunAsync(stop.Token);
@@ -235,7 +246,7 @@ public sealed class MethodRun
         if (Case.Method == Method.Operations)
             return new(OperationResults.From(Case, record, result));
         var situations = Coverage.ForValidation(record, template.Plan, SystemCatalog.AudienceOf(template.System));
-        return new(result with { Coverage = result.Coverage is null ? null : [.. situations] }) { Overload = record.ToOverload() };
+        return new(result with { Coverage = result.Coverage is null ? null : [.. situations] });
     }
 
     private async Task<CaseResult> CheckAsync(TestRun template, CancellationToken interrupt)
@@ -290,10 +301,8 @@ internal sealed record MethodRequest(CampaignCase Case, int? Jobs)
     /// <summary>What an earlier sweep has learned of the system; null for nothing.</summary>
     public SystemProfile? Habits { get; init; }
 
-    public bool IsRetest { get; init; }
-
-    /// <summary>The file with the validation's current <see cref="SweepOrders"/>; null unless the case is a sweep.</summary>
-    public string? OrdersPath { get; init; }
+    /// <summary>Whether it reports the files that its nodes read. Only the tracer of lockstep sees them.</summary>
+    public bool LogsFiles { get; init; }
 
     /// <summary>Whether it only starts the nodes, for a <see cref="BuildSurvey"/>.</summary>
     public bool IsSurvey { get; init; }
@@ -314,7 +323,8 @@ internal sealed record MethodRequest(CampaignCase Case, int? Jobs)
 /// <summary>The file that a method leaves.</summary>
 internal sealed record MethodReport(CaseResult Result)
 {
-    public Overload Overload { get; init; }
+    /// <summary>The files of the build that its nodes have read.</summary>
+    public IReadOnlyList<string> Files { get; init; } = [];
 
     /// <summary>What a sweep has learned of the system; null for any other method, and until it has calibrated.</summary>
     public SystemProfile? Habits { get; init; }

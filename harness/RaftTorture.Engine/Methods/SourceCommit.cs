@@ -37,15 +37,6 @@ public sealed record SourceCommit(string Hash, string Root)
     public bool IsBefore(string other) =>
         other != Hash && Git(Root, "merge-base", "--is-ancestor", "--end-of-options", Hash, other) is not null;
 
-    /// <summary>Returns those of these files that Git ignores. They are taken to be built from the commit.</summary>
-    internal IReadOnlyList<string> Products(IEnumerable<string> files)
-    {
-        string[] inside = [.. files.Where(file => file.StartsWith($"{Root}/", StringComparison.Ordinal))];
-        string[] command = ["--literal-pathspecs", "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--"];
-        var ignored = inside is [] ? null : Git(Root, [.. command, .. inside]);
-        return [.. (ignored ?? "").Split('\0', StringSplitOptions.RemoveEmptyEntries).Select(name => $"{Root}/{name}")];
-    }
-
     /// <summary>Under sudo the repository belongs to another user, so Git must accept it, and must not rewrite its index as root.</summary>
     private static string? Git(string folder, params string[] arguments)
     {

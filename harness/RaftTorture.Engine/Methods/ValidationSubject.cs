@@ -54,8 +54,9 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
 
     /// <summary>The campaign that tests all that the system's description has.</summary>
     /// <param name="name">The name of the system in the report.</param>
+    /// <param name="minutes">The hard limit; null for none.</param>
     /// <exception cref="PlanException">The budget is out of range, or the description expects a gap that does not exist.</exception>
-    public CampaignPlan CreateCampaign(string name, double minutes)
+    public CampaignPlan CreateCampaign(string name, double? minutes)
     {
         string[] known = [.. Obligations.GapNames];
         if (system?.Expected?.Gaps.Keys.FirstOrDefault(gap => !known.Contains(gap)) is { } unknown)
@@ -179,8 +180,9 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
 
     private Plan SweepOf(CampaignCase each)
     {
-        var plan = WithSystem(
-            new Plan { Seed = each.Seed, World = WorldCatalog.Lockstep, TimeLimitSeconds = each.TimeLimitSeconds!.Value });
+        var plan = WithSystem(new Plan { Seed = each.Seed, World = WorldCatalog.Lockstep });
+        if (each.TimeLimitSeconds is { } seconds)
+            plan = plan with { TimeLimitSeconds = seconds };
         plan = plan with { WriteBack = each is { WritesBack: true, Method: Method.Rules } }; // The search decides that for each test.
         var rules = each.Known is null ? each.Rules ?? each.Part?.Rules
             : each.Replays.Select(known => known.RuleName).OfType<string>().Distinct();

@@ -9,9 +9,12 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Sweeps;
 
-/// <summary>Runs a <see cref="FuzzSearch"/> until the time is up, and reports what it has recorded.</summary>
+/// <summary>Runs a <see cref="FuzzSearch"/> through its suite and then until the time is up, and reports what it has recorded.</summary>
 internal sealed class FuzzSweep : Sweep
 {
+    /// <summary>Once there are findings, a standalone search ends this much earlier, to compare its last failures with them.</summary>
+    private const double TriageSeconds = 20;
+
     private readonly Lazy<FuzzSearch> _search;
 
     public FuzzSweep(TestRun template) : base(template) => _search = new(() =>
@@ -22,11 +25,9 @@ internal sealed class FuzzSweep : Sweep
         {
             HasFixedSize = Plan.Nodes.Length > Episode.NodeCount || isCompose,
             WhyNoBystander = Plan.Nodes.Length == Episode.NodeCount && isCompose ? "the Compose file has three nodes" : null,
+            HasTime = () => SecondsLeft > (Case is null && Triage.HasTriggers ? Math.Min(TriageSeconds, Plan.TimeLimitSeconds / 3) : 0),
         };
-        var search = new FuzzSearch(Plan, episodes, addsNodes: !isCompose, Case?.Explained, Replays, Compared)
-        {
-            RepeatShare = RepeatShare,
-        };
+        var search = new FuzzSearch(Plan, episodes, addsNodes: !isCompose, Case?.Explained, Replays, Compared);
         search.RepeatFirst(Case?.Memory?.Values.SelectMany(activity => activity.Inconclusive) ?? []);
         return search;
     });
@@ -34,8 +35,6 @@ internal sealed class FuzzSweep : Sweep
     private protected override FuzzSearch Search => _search.Value;
 
     private protected override bool AreNamed => Plan.Activities?.Contains(Activity.Any) is false && Case?.Part is null;
-
-    private protected override bool IsSearch => Replays is null;
 
     /// <remarks>Findings are not counted here, because shrinking may still merge two of them.</remarks>
     private protected override SweepCounts Tally => new($"{Counts}, {FailureCount}", Brief: $"{TestCount}, {FailureCount}");
@@ -59,12 +58,10 @@ internal sealed class FuzzSweep : Sweep
     private protected override IEnumerable<SubjectStatus> Items(Ledger ledger) =>
         from tally in Episodes.Tallies
         let row = RowOf(tally, ledger)
-        let hasClassesLeft = tally.Classes.Any(each => each.State is ClassState.Open or ClassState.Earlier)
         select new SubjectStatus(row.Name, row.Validity, row.Why)
         {
             IsSkipped = row.IsSkipped,
-            LackedTime = IsCutShort && !tally.SetupFailures.HasRepeated
-                && (hasClassesLeft || tally.MayBeCounted || (row.State == FuzzState.NotTested && tally.WhyNot is null)),
+            IsUnfinished = IsCutShort && tally.IsUnfinished,
             FailedSetup = row.State == FuzzState.NotTested && tally.SetupFailures.Last is { } why
                 ? Profile.DescribeFailedSetup(why, Audience)
                 : null,
@@ -76,18 +73,9 @@ internal sealed class FuzzSweep : Sweep
             Classes = tally.ClassStates,
             FailedFaults = tally.FailedFaults is [] ? null : tally.FailedFaults,
             KnownBugs = tally.KnownBugResults,
-            Counted = tally.Counted,
             Combined = tally.Combinations,
             Tried = [.. tally.Tried.Select(fault => $"{tally.Activity}: {fault}")],
         };
-
-    private protected override void Follow(SweepOrders orders)
-    {
-        Triage.AddKnown(orders.Explained);
-        var hasExplained = Triage.HasNewFinding && Triage.All.Any(each => each is { IsDone: true, Trigger.IsTested: true });
-        ReservedSeconds = hasExplained ? orders.ReservedWithoutShrinkingSeconds : orders.ReservedSeconds;
-        (Search.HasFailedElsewhere, Search.RetryShare) = (orders.HasFailed, orders.RetrySeconds / TimeLimitSeconds);
-    }
 
     private protected override Verdict Conclude(Ledger ledger)
     {

@@ -13,9 +13,11 @@ internal sealed class RuleSweep : Sweep
 
     public RuleSweep(TestRun template) : base(template) => _search = new(() =>
     {
-        var rules = Rule.All.Where(rule => Plan.Rules?.Contains(rule.Name) ?? true)
-            .OrderBy(rule => Case?.Tried.ToList().IndexOf(rule.Name));
-        var search = new RuleSearch(Plan, [.. rules], Replays, Case is { IsComparison: true });
+        var rules = Rule.All.Where(rule => Plan.Rules?.Contains(rule.Name) ?? true);
+        var search = new RuleSearch(Plan, [.. rules], Replays, Case is { IsComparison: true })
+        {
+            RepeatsPasses = Case is null && AreNamed,
+        };
         search.NotePassedEarlier(Case?.Passed ?? []);
         var services = System?.ComposeNodes?.Length;
         var but = services is null ? "" : $", but the Compose file has {services}";
@@ -43,7 +45,7 @@ internal sealed class RuleSweep : Sweep
         select new SubjectStatus(row.Name, row.Validity, row.Why)
         {
             IsSkipped = row.IsSkipped,
-            LackedTime = IsCutShort && row.Outcome.State == RuleState.NotTested && Search.LacksTime(tally),
+            IsUnfinished = IsCutShort && row.Outcome.State == RuleState.NotTested,
             FailedSetup = row.Outcome.State == RuleState.NotTested && tally.FailedSetup is { } why
                 ? Profile.DescribeFailedSetup(why, Audience)
                 : null,

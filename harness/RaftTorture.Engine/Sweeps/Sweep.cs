@@ -16,12 +16,12 @@ using RaftTorture.Worlds.Lockstep;
 
 namespace RaftTorture.Engine.Sweeps;
 
-/// <summary>Runs many lockstep trials within a plan's time limit. Each trial is a <see cref="TestRun"/> on its own cluster.</summary>
+/// <summary>Runs many lockstep trials. Each trial is a <see cref="TestRun"/> on its own cluster.</summary>
 /// <remarks>
 /// The trials run concurrently in this process, because starting a process costs more than a trial. The first trial runs alone until it has
 /// calibrated the system, and the others reuse its measurements. The result is a run directory. Its verdict has a part for each row of the
 /// result table, and its <c>trials</c> folder keeps the trials that explain those rows. A <see cref="TrialSearch"/> makes every decision
-/// except the timing.
+/// except the timing. Only a standalone sweep has a time limit, because a validation interrupts its own.
 /// </remarks>
 public abstract class Sweep
 {
@@ -46,13 +46,12 @@ public abstract class Sweep
     private LockstepAbilities? _abilities;
     private string? _whyUnmeasured, _state, _storeProblem;
     private int _trials, _running, _failedMeasurements;
-    private volatile SweepOrders? _orders;
 
     private protected Sweep(TestRun template)
     {
         Template = template;
         _directory = new(CreateDirectory);
-        _admission = new(() => Clusters.LimitFor(IsSearch, _orders, Jobs));
+        _admission = new(() => Jobs ?? Clusters.Limit(isBesideRuns: Case is not null));
     }
 
     /// <summary>How many trials run at once, up to 256. Null derives it from the cores, the memory and the cost of a cluster.</summary>
@@ -64,9 +63,6 @@ public abstract class Sweep
     /// <summary>Receives the counts and the result so far after each trial, so that no finding is lost if this process is killed.</summary>
     internal Action<SweepCounts, CaseResult>? Changed { get; set; }
 
-    /// <summary>Returns the current orders of the validation; null if this sweep runs alone.</summary>
-    internal Func<SweepOrders>? ReadOrders { get; set; }
-
     /// <summary>Its case of a validation, which says what is known already; null if this sweep runs alone.</summary>
     internal CampaignCase? Case { get; set; }
 
@@ -76,14 +72,11 @@ public abstract class Sweep
     /// <summary>What is known about the failures of both builds; null without a baseline.</summary>
     internal Replays? Compared { get; set; }
 
-    /// <inheritdoc cref="Lockstep.Fuzz.FuzzSearch.RepeatShare"/>
-    internal double RepeatShare { get; set; } = 1;
-
     /// <summary>Is called whenever the nodes of a cluster run.</summary>
     internal Action? ClusterStarted { get; set; }
 
-    /// <summary>Is called whenever a cluster has been taken down.</summary>
-    internal Action? ClusterEnded { get; set; }
+    /// <summary>Is called with the directory of each cluster that has been taken down, and with whether it ran the baseline.</summary>
+    internal Action<string, bool>? ClusterEnded { get; set; }
 
     /// <summary>The known findings to replay instead of testing rules or searching; null for none.</summary>
     private protected IReadOnlyList<Reproducer>? Replays => Case?.Known is null ? null : Case.Replays;
@@ -142,15 +135,7 @@ public abstract class Sweep
     /// <summary>Null for the reference system.</summary>
     private protected SystemFactory? System => field ??= Template.System ?? SystemCatalog.Find(Plan);
 
-    /// <summary>Whether it searches for new failures, and does not test rules or replay known findings.</summary>
-    private protected virtual bool IsSearch => false;
-
-    private protected double TimeLimitSeconds => Math.Max(1, Plan.TimeLimitSeconds - ReservedSeconds);
-
-    /// <summary>How long before the time limit of its plan the search of a validation must end.</summary>
-    private protected int ReservedSeconds { get; set; }
-
-    private double ElapsedShare => _watch.Elapsed.TotalSeconds / TimeLimitSeconds;
+    private protected double SecondsLeft => Plan.TimeLimitSeconds - _watch.Elapsed.TotalSeconds;
 
     private ClusterAdmission Clusters => new(_machine, Profile.Cost);
 
@@ -172,16 +157,17 @@ public abstract class Sweep
         PlanValidation.Demand(Plan);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
         Search.Enter = Enter;
-        FollowOrders();
+        if (Case is null)
+            stop.CancelAfter(TimeSpan.FromSeconds(Math.Max(1, SecondsLeft)));
         ReportState("starting a cluster");
         Search.HasCostlyStarts = Profile.Cost.HasCostlyStarts;
         if (Profile.IsMeasured)
             _measured.SetResult();
-        await SuperviseAsync(WorkInAllJobsAsync(), stop);
+        await WorkInAllJobsAsync();
         if (!Profile.IsMeasured && _first is { StartFailure: not null })
             return Finish(_first.Record.Verdict) with { StartFailure = _first.StartFailure };
         var cause = _whyUnmeasured is { } why ? $": {why}" : "";
-        IsCutShort = stop.IsCancellationRequested || Search.IsOutOfTime;
+        IsCutShort = stop.IsCancellationRequested;
         WhyNotRun = IsCutShort ? WhyStopped() : $"no test reached its scenario{cause}";
         return Finish(Decide());
 
@@ -244,11 +230,6 @@ public abstract class Sweep
     /// <summary>Builds the verdict, with a summary and one part for each row of the result table.</summary>
     private protected abstract Verdict Conclude(Ledger ledger);
 
-    /// <summary>Passes new orders on to the search of a validation.</summary>
-    private protected virtual void Follow(SweepOrders orders)
-    {
-    }
-
     private Verdict Decide()
     {
         var ledger = Search.Ledger;
@@ -263,36 +244,6 @@ public abstract class Sweep
         if (_storeProblem is not null && validity != Validity.Invalid)
             (validity, verdict) = (Validity.Unknown, verdict with { Summary = _storeProblem });
         return verdict with { Validity = validity, Facts = [.. verdict.Facts, .. notChecked, .. warnings] };
-    }
-
-    private void FollowOrders()
-    {
-        _orders = ReadOrders?.Invoke();
-        if (IsSearch && _orders is { } orders)
-            Enter(_ => Follow(orders));
-    }
-
-    /// <summary>Follows the orders until the work is done, and stops it at the time limit, which they may move.</summary>
-    /// <remarks>
-    /// The time limit of a validation's rules is only a pause. Their running tests finish, unless the validation itself interrupts them.
-    /// </remarks>
-    private async Task SuperviseAsync(Task work, CancellationTokenSource stop)
-    {
-        var finishesTests = Case is { Method: Method.Rules, Known: null };
-        try
-        {
-            while (!await work.EndsWithinAsync(TrialAdmission.PollInterval)
-                && (finishesTests || ElapsedShare < 1))
-            {
-                FollowOrders();
-            }
-        }
-        finally
-        {
-            if (!work.IsCompleted)
-                await stop.CancelAsync();
-            await work;
-        }
     }
 
     /// <summary>Reports the current phase as progress, until the first cluster finishes and there are results to count.</summary>
@@ -319,7 +270,7 @@ public abstract class Sweep
             {
                 if (IsStopped || _failedMeasurements >= MaxFailedMeasurements)
                     return null;
-                var next = Search.Next(ElapsedShare);
+                var next = Search.Next();
                 _running += next is null ? 0 : 1;
                 if (next is not null || _running == 0)
                     return next;
@@ -330,13 +281,10 @@ public abstract class Sweep
         }
     }
 
-    private void Enter(Action<double> action)
+    private void Enter(Action action)
     {
         lock (_gate)
-        {
-            Search.IsPaused = _admission.Limit == 0;
-            action(ElapsedShare);
-        }
+            action();
     }
 
     private RunDirectory CreateDirectory()
@@ -368,7 +316,7 @@ public abstract class Sweep
             },
         };
         var result = await _admission.RunAsync(() => run.RunAsync(stop), TimedOutAtStart, Delete, stop);
-        ClusterEnded?.Invoke();
+        ClusterEnded?.Invoke(result.Directory.Path, trial.IsOnBaseline);
         if (Case is not null && result.Record.Verdict.Validity != Validity.Invalid)
             NodeData.Delete(result.Directory.Path, Template.Warn);
         lock (_gate)
@@ -407,7 +355,7 @@ public abstract class Sweep
 
         static void Delete(TestRunResult attempt) => Directory.Delete(attempt.Directory.Path, recursive: true);
 
-        void LearnBaseline(SystemProfile profile) => Enter(_ => _baselineProfile = _baselineProfile.Merge(known, profile));
+        void LearnBaseline(SystemProfile profile) => Enter(() => _baselineProfile = _baselineProfile.Merge(known, profile));
 
         void Learn(SystemProfile profile)
         {

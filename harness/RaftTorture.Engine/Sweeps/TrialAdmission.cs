@@ -10,8 +10,8 @@ internal sealed class TrialAdmission(Func<int> capacity)
     private int _running, _begun, _reductions, _onTime;
     private volatile bool _isClosed;
 
-    /// <summary>How many clusters may run now. Only a capacity of 0 pauses the sweep.</summary>
-    public int Limit => capacity() is > 0 and var clusters ? Math.Max(1, clusters - _reductions) : 0;
+    /// <summary>How many clusters may run now.</summary>
+    public int Limit => Math.Max(1, capacity() - _reductions);
 
     /// <summary>Whether a cluster has started only when fewer others were running.</summary>
     public bool WasOverloaded { get; private set; }

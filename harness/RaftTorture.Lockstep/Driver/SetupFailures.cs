@@ -8,9 +8,6 @@ internal sealed class SetupFailures
     /// <summary>The message of the last failure; null if there was none.</summary>
     public string? Last { get; private set; }
 
-    /// <summary>Whether one cause has occurred twice. Reports then name that cause instead of a lack of time.</summary>
-    public bool HasRepeated => IsHopeless(approaches: 1);
-
     /// <summary>Whether one cause has occurred twice for each way to set up the test, so that further attempts would waste time.</summary>
     public bool IsHopeless(int approaches) => _counts.Values.Any(count => count >= 2 * approaches);
 

@@ -21,7 +21,7 @@ internal sealed class BaselineComparison
     /// <summary>The test that runs on both builds. Its id is the symptom.</summary>
     public Reproducer Test { get; private set; }
 
-    public BaselineStatus Status { get; private set; } = BaselineStatus.Undecided;
+    public BaselineStatus Status { get; private set; } = BaselineStatus.Unconfirmed;
 
     public bool IsRunning { get; private set; }
 
@@ -33,13 +33,12 @@ internal sealed class BaselineComparison
     private bool IsReproducing => !IsOnBaseline && _reproduction is { IsReproduced: false, IsDone: false };
 
     /// <summary>Chooses the build of the next trial, or marks the comparison as done if it needs none.</summary>
-    /// <param name="hasRegression">Whether another failure with this symptom is a regression, so that the verdict is certain.</param>
-    public void PlanNext(Replays replays, bool hasRegression)
+    /// <param name="isDuplicate">Whether the same bug is compared in another test.</param>
+    public void PlanNext(Replays replays, bool isDuplicate)
     {
-        var hasRun = _build is not null && !_running.IsDefault;
-        (Status, _build) = (replays.Compare(Test.Test, Test.Id).Status, replays.NextBuild(Test.Test, Test.Id));
-        IsOnBaseline = _build == replays.Baseline;
-        IsDone = _build is null || (hasRegression && hasRun && !IsOnBaseline);
+        Status = replays.Compare(Test.Test, Test.Id).Status;
+        _build = replays.NextBuild(Test.Test, Test.Id, isDuplicate);
+        (IsOnBaseline, IsDone) = (_build == replays.Baseline, _build is null);
         if (IsReproducing)
             _reproduction!.PlanNext([]);
     }

@@ -42,11 +42,9 @@ internal sealed class EpisodeReplay
     /// <summary>Whether a failure has the symptom of a known finding.</summary>
     public static bool IsSame(Reproducer known, EpisodeFailure failure) => Replays.IsSameFailure(known.Id, failure.Symptom);
 
-    /// <param name="mayRepeat">Whether there is time to repeat a pass. A saved reproducer is repeated anyway.</param>
-    public bool WantsTrial(bool mayRepeat)
+    public bool WantsTrial()
     {
-        var wanted = mayRepeat || Known.Any(each => each.IsSaved) ? _wanted : 1;
-        var wantsPass = _missed < MaxMisses + _passed && _passed + _running < wanted;
+        var wantsPass = _missed < MaxMisses + _passed && _passed + _running < _wanted;
         return !HasFailed && (_steps.Waiting > 0 || wantsPass);
     }
 

@@ -3,21 +3,20 @@ using RaftTorture.Scenarios.Faults;
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Decides which failures of a search are one finding, gives each its id, and chooses the failure to work on next.</summary>
-internal sealed class Triage
+/// <param name="knownIds">Findings whose trigger need not be found, because they are expected or were explained elsewhere.</param>
+internal sealed class Triage(IReadOnlyCollection<string> knownIds)
 {
     /// <summary>How many occurrences of a crash are shrunk, if the first does not reproduce.</summary>
     private const int MaxExplanationsOfCrash = 2;
 
     private readonly List<FailureShrinker> _all = [];
     private readonly Dictionary<string, int> _passes = [];
-    private readonly HashSet<string> _knownIds = [];
-    private ILookup<string, TriggerClass> _knownTriggers = Array.Empty<TriggerClass>().ToLookup(_ => "");
+
+    private readonly ILookup<string, TriggerClass> _knownTriggers = knownIds.Order(StringComparer.Ordinal).Select(Triggers.ParseId)
+        .Where(id => id is not null).ToLookup(id => id!.Value.Symptom, id => id!.Value.Trigger);
 
     /// <summary>The tested triggers of each symptom; null if they must be listed again. A night has thousands of failures.</summary>
     private ILookup<(string Symptom, bool IsRegression), TriggerClass>? _testedTriggers;
-
-    /// <inheritdoc cref="AddKnown" path="/param"/>
-    public Triage(IReadOnlyCollection<string> knownIds) => AddKnown(knownIds);
 
     /// <summary>Whether each failure is compared with an older build.</summary>
     public bool HasBaseline { get; init; }
@@ -36,9 +35,6 @@ internal sealed class Triage
     /// <summary>Whether a new failure would need replays to tell it apart from the known findings.</summary>
     public bool HasTriggers => _knownTriggers.Count > 0 || _all.Exists(finding => !finding.IsNamedCrash);
 
-    /// <summary>Whether a failure waits for its first or next replay.</summary>
-    public bool HasBacklog => Waiting.Any();
-
     /// <summary>
     /// Whether some failure needs no further replay. A second crash with the same error waits for the replays of the first.
     /// </summary>
@@ -53,25 +49,13 @@ internal sealed class Triage
     private IEnumerable<FailureShrinker> Waiting =>
         Unfinished.Where(each => each is { IsRunning: false, Comparison: null or { IsDone: true } });
 
-    /// <summary>Adds findings to compare failures with. The other methods of a validation explain some while the search runs.</summary>
-    /// <param name="knownIds">Findings whose trigger need not be found, because they are expected or were explained elsewhere.</param>
-    public void AddKnown(IReadOnlyCollection<string> knownIds)
-    {
-        if (_knownIds.IsSupersetOf(knownIds))
-            return;
-        _knownIds.UnionWith(knownIds);
-        _knownTriggers = _knownIds.Order(StringComparer.Ordinal).Select(Triggers.ParseId).Where(id => id is not null)
-            .ToLookup(id => id!.Value.Symptom, id => id!.Value.Trigger);
-        Update();
-    }
-
     /// <param name="known">The trigger, if the failure is the replay of an explained finding; otherwise null.</param>
     /// <param name="comparison">Null unless the search has a baseline.</param>
     public FailureShrinker Add(EpisodeFailure failure, TriggerEvidence? known = null, BaselineComparison? comparison = null)
     {
         // A crash without a message needs its trigger to tell it from other crashes, unless the target file expects all such crashes.
         var isNamedCrash =
-            failure.Observed.Crash is not null && (!LoggedError.IsBareId(failure.Symptom) || _knownIds.Contains(failure.Symptom));
+            failure.Observed.Crash is not null && (!LoggedError.IsBareId(failure.Symptom) || knownIds.Contains(failure.Symptom));
         var finding = new FailureShrinker(failure, _passes) { IsNamedCrash = isNamedCrash, Comparison = comparison };
         if (known is not null)
             finding.AssignTo(known);
@@ -97,9 +81,6 @@ internal sealed class Triage
     public FailureShrinker? Next() => Waiting
         .Where(each => KnownTriggersOf(each).Any(each.Contains) || each == Unfinished.First(other => MayBeSame(each, other)))
         .MinBy(finding => (!finding.IsRegression, DoubtAbout(finding) is not null));
-
-    /// <summary>Whether some failure is certainly not one of the known findings.</summary>
-    public bool HasNewFinding => _all.Exists(finding => _knownIds.Count == 0 || (finding.IsDone && !_knownIds.Contains(IdOf(finding))));
 
     public string IdOf(FailureShrinker finding)
     {
@@ -143,12 +124,12 @@ internal sealed class Triage
     private string? NewFindingThatExplains(FailureShrinker finding) => _all
         .Where(other => other is { IsKnown: false, Trigger.IsTested: true } && MayBeSame(finding, other))
         .Where(other => EpisodeTriggers.Of(finding.Failure.Episodes).WithImplied().HasFlag(other.Trigger.Classes))
-        .Select(IdOf).FirstOrDefault(id => !_knownIds.Contains(id));
+        .Select(IdOf).FirstOrDefault(id => !knownIds.Contains(id));
 
     private bool WantsExplanationOfCrash(string id)
     {
         var earlier = _all.FindAll(finding => finding.Symptom == id);
-        return !_knownIds.Contains(id) && earlier.TrueForAll(finding => finding is { IsDone: true, Trigger.IsTested: false })
+        return !knownIds.Contains(id) && earlier.TrueForAll(finding => finding is { IsDone: true, Trigger.IsTested: false })
             && earlier.Count(finding => !finding.IsKnown) < MaxExplanationsOfCrash;
     }
 

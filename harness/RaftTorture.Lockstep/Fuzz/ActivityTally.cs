@@ -10,17 +10,19 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// <param name="earlier">The faults that earlier searches have tried, each as an episode. They come last.</param>
 internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earlier)
 {
-    /// <summary>How many attempts at counting the steps, and at a first fault, have priority. Random timeouts can spoil any one.</summary>
-    private const int UrgentAttempts = 4;
+    /// <summary>How often the suite attempts an activity that has not passed. Random timeouts can spoil any attempt.</summary>
+    private const int MaxAttempts = 12;
 
-    /// <summary>The most attempts at counting the steps of an activity whose setup keeps failing.</summary>
-    private const int MaxCountings = 30;
+    /// <summary>The limit for the attempts at a long test, and for the failures of an activity that has not passed.</summary>
+    private const int FewAttempts = 4;
 
     private readonly HashSet<FaultAt> _tried = [];
-    private int _countings, _misses, _hits, _running, _testsWithoutCure;
+    private int _countings, _attempts, _passes, _running, _testsWithoutCure;
     private long _spentNs;
     private bool _swapsFollowers;
-    private ActivityMemory _memory = ActivityMemory.None;
+
+    /// <summary>The activity's first run without faults; null before that.</summary>
+    private EpisodeOutcome? _counted;
 
     public Activity Activity => activity;
 
@@ -31,14 +33,13 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     public IReadOnlyDictionary<string, KnownBugResult>? KnownBugResults => KnownBugs.IsEmpty ? null
         : KnownBugs.ToDictionary(each => each.Test.Id, each => IsUntestable ? KnownBugResult.NotApplicable : each.Result);
 
-    /// <summary>What the activity's first run without faults has shown; null before that.</summary>
-    public CountedSteps? Counted { get; private set; }
+    public ActivityMemory Memory { get; init; } = ActivityMemory.None;
 
-    /// <summary>The steps of that run; empty before it.</summary>
-    public ImmutableArray<SeenStep> Steps => Counted?.Steps ?? [];
+    /// <summary>The steps of its first run without faults; empty before that.</summary>
+    public ImmutableArray<SeenStep> Steps => _counted?.Steps ?? [];
 
     /// <summary>The share of its classes that the last validation covered.</summary>
-    public double ShareCoveredLast => _memory.Ages.Values.DefaultIfEmpty().Average(age => age == 1 ? 1 : 0);
+    public double ShareCoveredLast => Memory.Ages.Values.DefaultIfEmpty().Average(age => age == 1 ? 1 : 0);
 
     /// <summary>The faults and actions that the activity can have on this system.</summary>
     public ImmutableArray<FuzzFault> Possible { get; private set; } = [];
@@ -68,7 +69,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     public bool IsUntestable { get; private set; }
 
     /// <inheritdoc cref="EpisodeRun.Summary"/>
-    public string? Summary => Counted?.Summary;
+    public string? Summary => _counted?.Summary;
 
     /// <summary>The failed setups since the last one that worked.</summary>
     public SetupFailures SetupFailures { get; } = new();
@@ -90,30 +91,31 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     /// <summary>The time that its episodes have taken, including an estimate for those still running.</summary>
     public long SpentNs => _spentNs + (_running * _spentNs / Math.Max(1, Turns - _running));
 
-    /// <summary>
-    /// Whether the activity has priority: its steps are not counted or no fault has hit yet, it is not running, and it has had few
-    /// attempts.
-    /// </summary>
-    public bool IsWaiting => _running == 0 && (Steps.IsEmpty ? MayBeCounted : _hits == 0 && _misses + Failures < UrgentAttempts);
+    /// <summary>The tests that have passed on a cluster that is still running.</summary>
+    public int UncheckedPasses { get; set; }
 
-    public bool MayBeCounted => IsUncounted && _countings < UrgentAttempts;
+    /// <summary>Whether the suite still needs a test of it: none has passed, and it has attempts left.</summary>
+    public bool IsOwed => !IsUntestable && !IsGivenUp && _passes + UncheckedPasses == 0
+        && _attempts < (activity.TestsScale ? FewAttempts : MaxAttempts) && Failures < (activity.TestsScale ? 1 : FewAttempts);
 
-    public bool WantsCounting => IsUncounted && _running == 0 && _countings < (activity.TestsScale ? UrgentAttempts : MaxCountings);
+    /// <summary>Whether it is owed, and not running.</summary>
+    public bool IsWaiting => _running == 0 && IsOwed;
+
+    /// <summary>Whether its part of the suite has not ended, which includes its tests of known bugs.</summary>
+    public bool IsUnfinished => IsOwed || (!Steps.IsEmpty && !IsGivenUp && KnownBugs.Any(each => each.IsUnfinished));
 
     /// <summary>Whether it has failed after large jumps of the clocks, which small steps must confirm.</summary>
     public bool NeedsSmallSteps { get; private set; }
 
     /// <summary>Whether a node's state can be compared before a restart.</summary>
-    public bool ComparesStates => Counted is { ComparesStates: true };
+    public bool ComparesStates => _counted is { ComparesStates: true };
 
     /// <summary>
     /// Whether the next episode must avoid anything that could repair the node, because every test so far may have hidden damage that way.
     /// This is less urgent if the node's state was compared, but still needed, because a digest may cover only the log.
     /// </summary>
     public bool WantsTestWithoutCure =>
-        _testsWithoutCure == 0 && !activity.IsRecovery && Turns >= (Counted is { HasUncheckedRestart: false } ? UrgentAttempts : 0);
-
-    private bool IsUncounted => Steps.IsEmpty && !IsUntestable && Failures < (activity.TestsScale ? 1 : 3);
+        _testsWithoutCure == 0 && !activity.IsRecovery && Turns >= (_counted is { HasUncheckedRestart: false } ? FewAttempts : 0);
 
     /// <summary>
     /// Creates the episode that counts the steps. Clients may keep an activity from ending, so the third attempt has none.
@@ -130,18 +132,6 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
         }
 
         return new(activity, lastFault is null || attempt > 0 ? [] : [new(lastFault, StepId.End)]) { CountsSteps = true, Start = start };
-    }
-
-    /// <summary>Takes over what is known before the first episode. A test of scale that has not passed must run again.</summary>
-    public void Remember(ActivityMemory memory)
-    {
-        _memory = memory;
-        foreach (var each in KnownBugs)
-            each.Settle(memory.KnownBugs.GetValueOrDefault(each.Test.Id));
-        if (memory.Counted is not { } counted || (activity.TestsScale && !memory.HasPassed))
-            return;
-        _hits = memory.HasPassed ? 1 : 0;
-        ListClasses(counted);
     }
 
     /// <summary>Whether this search or an earlier one has seen a fault hit at its step.</summary>
@@ -163,6 +153,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     public void Take(Episode episode)
     {
         (_running, Turns) = (_running + 1, Turns + 1);
+        _attempts += episode.KnownBug is null || episode.CountsSteps ? 1 : 0;
         _testsWithoutCure += episode.AvoidsCures ? 1 : 0;
         KnownBugOf(episode)?.IsRunning = true;
         foreach (var each in ClassesOf(episode, episode.Faults))
@@ -183,6 +174,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     {
         WhyNot = IsUntestable ? WhyNot : outcome.WhyNot ?? WhyNot;
         KnownBugOf(outcome.Episode)?.Add(outcome);
+        _passes += outcome is { WhyNot: null, Episode.IsTest: true } ? 1 : 0;
         if (outcome.WhyNot is null)
             Count(outcome.Episode, outcome.Hits.Except(outcome.Masked));
         else
@@ -196,7 +188,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
         Count(episode, hadFault ? episode.Faults : []);
         FailedFaults = [.. FailedFaults.Union(hadFault ? episode.Faults.Select(fault => fault.Kind.Class) : [])];
         Failures++;
-        KnownBugOf(episode)?.Settle(KnownBugResult.Failed);
+        KnownBugOf(episode)?.AddFailure();
     }
 
     private KnownBugTally? KnownBugOf(Episode episode) => KnownBugs.FirstOrDefault(each => each.Test == episode.KnownBug);
@@ -204,14 +196,12 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     private void NoteOutcome(Episode episode, EpisodeOutcome outcome, SystemProfile profile)
     {
         NoteSetup(episode, outcome);
-        _hits += outcome.WhyNot is null && episode.IsTest ? 1 : 0;
         NeedsSmallSteps |= outcome.NeedsSmallSteps;
         _testsWithoutCure -= episode.AvoidsCures && outcome.WhyNot is not null ? 1 : 0;
         foreach (var each in ClassesOf(episode, outcome.Masked))
             each.WasMasked = true;
         if (!episode.CountsSteps)
         {
-            _misses += outcome.WhyNot is null || episode.KnownBug is not null ? 0 : 1;
             NoteMisses(episode, outcome);
         }
         else if (outcome.WhyNot is not null)
@@ -278,19 +268,8 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     private void Learn(EpisodeOutcome counting, SystemProfile profile)
     {
         _testsWithoutCure += counting.Episode.HasRestart ? 0 : 1;
-        var starts = counting.Episode.Start.Without(StartingState.Swap).AndBoundaries(activity, profile);
-        ListClasses(new(counting.Steps, [.. counting.PossibleFaults.Select(each => each.Name)], [.. starts.Select(e => $"{activity}{e}")])
-        {
-            ComparesStates = counting.ComparesStates,
-            HasUncheckedRestart = counting.HasUncheckedRestart,
-            Summary = counting.Summary,
-        });
-    }
-
-    private void ListClasses(CountedSteps counted)
-    {
-        (Counted, IsUntestable) = (counted, false);
-        Possible = [.. FuzzFault.All.Where(each => counted.Faults.Contains(each.Name))];
+        (_counted, IsUntestable) = (counting, false);
+        Possible = [.. FuzzFault.All.Intersect(counting.PossibleFaults)];
         Faults =
         [
             .. from seen in activity.IsWalk ? [] : Steps
@@ -298,7 +277,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
                where fault.Suits(seen)
                select new FaultAt(fault, seen.Step) { Target = seen },
         ];
-        var starts = counted.Starts.Select(episode => Episode.Parse(episode).Start).ToList();
+        var starts = counting.Episode.Start.Without(StartingState.Swap).AndBoundaries(activity, profile).ToList();
         foreach (var each in KnownBugs)
             each.Plan(starts, Faults);
         Classes =
@@ -309,6 +288,6 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
                select new CoverageClass(same.Key.Fault, same.Key.Step, start, [.. same]),
         ];
         foreach (var each in Classes)
-            each.Restore(_memory);
+            each.Restore(Memory);
     }
 }

@@ -3,19 +3,16 @@ using RaftTorture.Scenarios;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>Chooses the next episode of a search.</summary>
+/// <summary>Chooses the next episode of the suite, or of the search.</summary>
 /// <remarks>
-/// Each activity first runs to its end, which counts its steps. The <see cref="KnownBugTest"/>s come first. Then the activities share the
-/// time by how many untried <see cref="CoverageClass"/>es they have. Setup and final checks cost more than a fault, so an episode tries
-/// several classes.
+/// Each activity first runs to its end, which counts its steps. The suite has the <see cref="KnownBugTest"/>s, and then one test of each
+/// activity. In the search, the activities share the time by how many untried <see cref="CoverageClass"/>es they have. Setup and final
+/// checks cost more than a fault, so an episode tries several classes.
 /// </remarks>
 internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, SeededRandom random)
 {
     /// <summary>The most faults in one episode. More would seldom be reached, and would take too long to shrink.</summary>
     public const int MaxFaults = 12;
-
-    /// <summary>The tests of known bugs come first until they have had this share of the time limit.</summary>
-    private const double KnownBugShare = 1.0 / 3;
 
     /// <summary>Crashes lose their priority when only this many steps remain, all of which were skipped before.</summary>
     private const int FewSteps = 3;
@@ -30,20 +27,11 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     /// </summary>
     private const int MinWeight = 4;
 
-    /// <summary>With costly starts, episodes that restart a node get this share of the time. Some bugs show only at a restart.</summary>
+    /// <summary>With costly starts, episodes that restart a node get this share of the search. Some bugs show only at a restart.</summary>
     private const double RestartShare = 1.0 / 3;
 
     /// <summary>The same for episodes that need a snapshot, because the writes that cause one are slow on such nodes too.</summary>
     private const double SnapshotShare = 1.0 / 5;
-
-    /// <summary>The share of the activities that <see cref="Activity.TestsScale"/>, while others wait for their first fault.</summary>
-    private const double ScaleShare = 0.1;
-
-    /// <summary>How long they may take before their share applies, except to confirm a failure.</summary>
-    private const long EarlyScaleNs = 90_000 * SystemProfile.MsNs;
-
-    /// <summary>With costly starts, another activity is begun only when those so far have had this many episodes on average.</summary>
-    private const int EpisodesPerActivity = 3;
 
     private static readonly FuzzFault PowerCut = FuzzFault.Named("power-cut");
 
@@ -56,27 +44,26 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     /// <summary>The pairs of a fault class and a step class that have been planned in any activity.</summary>
     private HashSet<(string Fault, string Step)> _triedPairs = [];
 
-    private long _spentNs, _restartNs, _snapshotNs, _scaleNs, _knownBugNs;
+    private long _spentNs, _restartNs, _snapshotNs;
     private int _episodes;
 
+    /// <returns>Null if no test that the suite still owes fits.</returns>
+    public Episode? ChooseOfSuite(EpisodeSlot slot) =>
+        ChooseKnownBugTest(slot) ?? ChooseTestOfScale(slot) ?? ChooseActivity(tallies.Where(tally => tally.IsWaiting), slot);
+
     /// <returns>Null if no episode fits.</returns>
-    public Episode? Choose(EpisodeSlot slot)
+    public Episode? Search(EpisodeSlot slot)
     {
-        if (ChooseKnownBugTest(slot) is { } known)
-            return known;
-        var due = tallies.Where(tally => IsDue(tally, slot) && slot.Fits(tally.Activity) && slot.HasSize(tally.Activity.MinNodes));
-        if (due.MinBy(tally => IsKindTested(tally.Activity)) is { } scale)
-            return scale.WithRoles(scale.CreateCounting());
         var frugal = WithinShares(slot);
-        return (frugal == slot ? null : ChooseActivity(frugal)) ?? ChooseActivity(slot);
+        return (frugal == slot ? null : ChooseActivity(tallies, frugal)) ?? ChooseActivity(tallies, slot);
     }
 
     /// <summary>Chooses a test of a known bug, or counts its steps. With cheap starts, what needs a new cluster comes first.</summary>
-    /// <returns>Null if none fits, or if they have had their time.</returns>
+    /// <returns>Null if none fits.</returns>
     public Episode? ChooseKnownBugTest(EpisodeSlot slot)
     {
         var usesNewCluster = slot is { Profile.IsMeasured: true, HasCostlyStarts: false };
-        var ranked = RankKnownBugTests(WithinShares(slot))
+        var ranked = RankKnownBugTests(slot)
             .OrderByDescending(each => usesNewCluster && slot.Learns(each.Tally.Activity.Command ?? each.Known.Test.Fault?.Command))
             .ThenByDescending(each => usesNewCluster && each.Tally.Activity.IsFirstStart);
         return ranked.FirstOrDefault() is not ({ } tally, var known) ? null
@@ -85,30 +72,15 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
 
     /// <summary>Whether the cheapest test of a known bug is a first start, or none that is left fits the current cluster.</summary>
     public bool PrefersNewCluster(EpisodeSlot current, EpisodeSlot fresh) =>
-        RankKnownBugTests(WithinShares(fresh)).FirstOrDefault().Tally is { } cheapest
-        && (cheapest.Activity.IsFirstStart || !RankKnownBugTests(WithinShares(current)).Any());
-
-    /// <summary>
-    /// Whether a test of scale should get the next new cluster. They run one at a time. One of each kind comes first, and the rest follow
-    /// as their share of the time allows. On slow nodes one test may take minutes, so there even the first ones wait for that share.
-    /// </summary>
-    public bool IsDue(ActivityTally tally, EpisodeSlot slot) =>
-        tally is { Activity.TestsScale: true, WantsCounting: true, IsGivenUp: false } && !slot.Running.Any(each => each.Activity.TestsScale)
-        && ((!IsKindTested(tally.Activity) && !slot.HasCostlyStarts && (_scaleNs < EarlyScaleNs || tally.NeedsSmallSteps))
-            || _scaleNs < ScaleShare * _spentNs
-            || !tallies.Any(other => other is { IsWaiting: true, IsGivenUp: false, Activity.TestsScale: false }));
+        RankKnownBugTests(fresh).FirstOrDefault().Tally is { } cheapest
+        && (cheapest.Activity.IsFirstStart || !RankKnownBugTests(current).Any());
 
     /// <summary>Notes how an episode has ended.</summary>
     public void Note(Episode episode, bool hasFailed, long elapsedNs)
     {
         (_spentNs, _episodes) = (_spentNs + elapsedNs, _episodes + 1);
-        _knownBugNs += episode.KnownBug is null ? 0 : elapsedNs;
         if (episode.Activity.TestsScale)
-        {
-            _scaleNs += elapsedNs;
             return;
-        }
-
         _restartNs += episode.HasRestart || episode.UsedCommands.Contains(Commands.Remove) ? elapsedNs : 0;
         _snapshotNs += episode.NeedsSnapshots ? elapsedNs : 0;
         foreach (var fault in episode.Faults.Select(each => each.Kind).Distinct())
@@ -118,16 +90,25 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         }
     }
 
-    /// <summary>Whether an activity with this name has a result, or they have had a few attempts without one.</summary>
-    private bool IsKindTested(Activity activity) => tallies.Where(tally => tally.Activity.Name == activity.Name).ToList() is var kind
-        && (kind.Exists(tally => !tally.Steps.IsEmpty || tally.Failures > 0) || kind.Sum(tally => tally.Turns) > 2);
+    /// <summary>These tests are long. So one runs beside the other tests of the suite, unless starts are costly, and the rest follow.</summary>
+    private Episode? ChooseTestOfScale(EpisodeSlot slot)
+    {
+        var runsBeside = !slot.HasCostlyStarts && slot.Running.Count > 0 && !slot.Running.Any(each => each.Activity.TestsScale);
+        if (!runsBeside && tallies.Any(tally => tally is { IsWaiting: true, Activity.TestsScale: false }))
+            return null;
+        var due = tallies.Where(tally => tally is { IsWaiting: true, Activity.TestsScale: true })
+            .Where(tally => slot.Fits(tally.Activity) && slot.HasSize(tally.Activity.MinNodes)).MinBy(TurnsOfKind);
+        return due?.WithRoles(due.CreateCounting());
+
+        int TurnsOfKind(ActivityTally tally) => tallies.Where(each => each.Activity.Name == tally.Activity.Name).Sum(each => each.Turns);
+    }
 
     /// <summary>
     /// Lists the tests of known bugs that fit a slot, by the time that each will have taken after another episode. The cheap ones then end
     /// first, and one with many steps does not hold up the rest.
     /// </summary>
     private IEnumerable<(ActivityTally Tally, KnownBugTally Known)> RankKnownBugTests(EpisodeSlot slot) =>
-        from tally in slot.SearchedShare * _knownBugNs <= KnownBugShare * _spentNs ? tallies : []
+        from tally in tallies
         where !tally.IsGivenUp && slot.Fits(tally.Activity) && slot.HasSize(tally.Activity.MinNodes)
         where !tally.Steps.IsEmpty || (tally.IsWaiting && (slot.Profile.IsMeasured || !tally.Activity.IsFirstStart))
         from known in tally.KnownBugs
@@ -152,8 +133,11 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     private Episode CreateCounting(ActivityTally tally, EpisodeSlot slot) =>
         tally.CreateCounting(MayCrashWhileCounting(tally.Activity, slot) ? PowerCut : null);
 
-    private Episode? ChooseActivity(EpisodeSlot slot)
+    private Episode? ChooseActivity(IEnumerable<ActivityTally> candidates, EpisodeSlot slot)
     {
+        var fitting = candidates.Where(tally => !tally.IsGivenUp && !tally.Activity.TestsScale && slot.Fits(tally.Activity)).ToList();
+        if (fitting is [])
+            return null;
         _turns = tallies
             .SelectMany(tally => tally.Classes.Where(each => !each.IsUntried).Select(each => (tally.Activity.Name, Class: each)))
             .AggregateBy(each => (each.Name, each.Class.Fault, each.Class.Step), 0, (sum, each) => sum + each.Class.RecentTurns)
@@ -162,17 +146,13 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         var weights = tallies.Where(tally => !tally.Classes.IsEmpty)
             .ToDictionary(tally => tally, tally => MinWeight + tally.Classes.Sum(each => Novelty(tally, each)));
         var average = weights.Values.DefaultIfEmpty(1).Average();
-        var defersNew = slot.Profile.Cost.HasCostlyStarts
-            && tallies.Where(each => each is { Turns: > 0, Activity.TestsScale: false }).Sum(each => each.Turns - EpisodesPerActivity) < 0;
 
-        // Episodes that need a new cluster come first, and then activities without a fault yet, because the verdict needs one in each.
+        // Episodes that need a new cluster come first.
         var ranked =
-            from tally in tallies
-            where !tally.IsGivenUp && !tally.Activity.TestsScale && slot.Fits(tally.Activity)
+            from tally in fitting
             orderby tally is { IsWaiting: true, Activity.IsFirstStart: true } && slot.Profile.IsMeasured descending,
                 tally.IsWaiting && slot.Learns(tally.Activity.Command) descending,
-                defersNew && tally.Turns == 0,
-                tally.IsWaiting descending, tally.SpentNs / weights.GetValueOrDefault(tally, average), tally.ShareCoveredLast
+                tally.SpentNs / weights.GetValueOrDefault(tally, average), tally.ShareCoveredLast
             select tally;
         return ranked.Select(tally => Choose(tally, slot) is { } episode ? tally.WithRoles(episode) : null)
             .FirstOrDefault(episode => episode is not null);
@@ -191,8 +171,13 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         var activity = tally.Activity;
         var hasSize = slot.HasSize(activity.MinNodes);
         if (tally.Steps.IsEmpty)
-            return hasSize && tally.WantsCounting ? CreateCounting(tally, slot) : null;
-        var possible = tally.Possible.Where(each => slot.Allows(each) && !IsAvoided(each)).ToList();
+            return hasSize && tally.IsWaiting ? CreateCounting(tally, slot) : null;
+        var allowed = tally.Possible.Where(slot.Allows).ToList();
+        var possible = allowed.FindAll(each => !IsAvoided(each));
+
+        // Chance must not leave an activity of the suite without a fault.
+        if (tally.IsWaiting && !tally.Faults.Any(each => possible.Contains(each.Kind) && slot.HasSize(each.Kind.MinNodes)))
+            possible = allowed;
         if (activity.IsWalk)
             return hasSize ? WithStart(activity, Walk.CreateRandom(activity, possible, 6 + _random.Below(10), ref _random), slot) : null;
 
@@ -296,9 +281,6 @@ internal sealed record EpisodeSlot(int? Nodes, SystemProfile Profile, LockstepAb
 {
     /// <summary>The calibration may know this before any trial has filled in the profile.</summary>
     public bool HasCostlyStarts { get => field || Profile.Cost.HasCostlyStarts; init; }
-
-    /// <inheritdoc cref="EpisodeSearch.SearchedShare"/>
-    public double SearchedShare { get; init; }
 
     public bool IsFirst { get; init; } = true;
 

@@ -39,14 +39,16 @@ internal sealed class EpisodeSearch
         Tallies =
         [
             .. from activity in activities
-               select new ActivityTally(activity, earlier) { KnownBugs = [.. known[activity].Select(test => new KnownBugTally(test))] },
+               select new ActivityTally(activity, earlier)
+               {
+                   KnownBugs = [.. known[activity].Select(test => new KnownBugTally(test))],
+                   Memory = memory?.GetValueOrDefault(activity.Id) ?? ActivityMemory.None,
+               },
         ];
-        foreach (var tally in Tallies)
-            tally.Remember(memory?.GetValueOrDefault(tally.Activity.Id) ?? ActivityMemory.None);
 
         // A resumed search has the seed that it had before, but must not repeat its random sequences.
         var random = new SeededRandom(seed).Fork("episodes");
-        var isResumed = Tallies.Any(tally => tally.Counted is not null);
+        var isResumed = memory?.Values.Any(each => each.Classes.Count > 0) is true;
         _order = new EpisodeOrder(Tallies, isResumed ? random.Fork($"after {earlier.Count} faults") : random);
     }
 
@@ -61,26 +63,25 @@ internal sealed class EpisodeSearch
     /// <summary>Why nothing that needs more than three nodes is tried; null if such episodes are tried.</summary>
     public string? WhyNoBystander { get; set; }
 
-    /// <summary>The share of the time limit that its episodes have had so far.</summary>
-    public double SearchedShare { get; set; }
+    /// <summary>Returns whether the search has time for another episode. The suite runs to its end anyway.</summary>
+    public Func<bool> HasTime { get; init; } = () => true;
 
     /// <summary>Null until a trial has had a cluster.</summary>
     public LockstepAbilities? Abilities { get; private set; }
 
     /// <summary>Begins a trial.</summary>
-    /// <returns>Null if nothing can be tested.</returns>
+    /// <returns>Null if nothing is left to test, or can be.</returns>
     public EpisodeBatch? Next(bool hasCostlyStarts = false)
     {
         var isLargeWaiting = Tallies.Any(tally => tally is { IsWaiting: true, Activity.MinNodes: > Episode.NodeCount });
         var isLarge = ++_trials % LargeOneIn == 0 || (_trials > LargeOneIn && _trials % 2 == 1 && isLargeWaiting);
         int?[] sizes = WhyNoBystander is not null ? [3] : HasFixedSize ? [null] : isLarge ? [4, 3] : [3, 4];
 
-        // If other trials are still counting steps, this one counts too, because a job that gets no work would exit.
         var slots = sizes.Select(nodes => SlotFor(nodes) with { HasCostlyStarts = hasCostlyStarts });
         var first = _order.ChooseKnownBugTest(NewSlot with { HasCostlyStarts = hasCostlyStarts })
-            ?? slots.Select(_order.Choose).FirstOrDefault(episode => episode is not null)
-            ?? Tallies.Where(tally => tally.MayBeCounted && (tally.IsWaiting || !tally.Activity.TestsScale))
-                .Select(tally => tally.WithRoles(tally.CreateCounting())).FirstOrDefault();
+            ?? slots.Select(_order.ChooseOfSuite).FirstOrDefault(episode => episode is not null)
+            ?? slots.Select(Search).FirstOrDefault(episode => episode is not null)
+            ?? CountAgain();
         return first is null ? null : Give(new([]) { IsOpen = true, Planned = first }, first);
     }
 
@@ -99,17 +100,17 @@ internal sealed class EpisodeSearch
         var count = batch.Episodes.Length;
         var mayEndEarly = !_profile.Cost.HasCostlyStarts || count > EpisodeTrial.EpisodesOfRound;
         var isRoundOver = count % EpisodeTrial.EpisodesOfRound == 0;
-        var isLastRound = count == EpisodesOfTrial || nodes > Episode.NodeCount || (mayEndEarly && Tallies.Any(WaitsForCluster));
+        var isLastRound = count == EpisodesOfTrial || nodes > Episode.NodeCount;
 
         // These activities end with all the checks of a round, so their cluster can make room for a test of a known bug at once.
         var isChecked = isRoundOver || last.Episode.Activity is { IsFirstStart: true } or { Command: Commands.Remove };
         var makesRoom = mayEndEarly && isChecked && _order.PrefersNewCluster(slot, NewSlot);
-        var mustEnd = last.Episode.Activity.TestsScale || (isRoundOver && isLastRound) || makesRoom;
-        return mayGoOn && !mustEnd && _order.Choose(slot) is { } next ? Give(batch, next).Episodes[^1] : null;
-
-        bool WaitsForCluster(ActivityTally tally) => tally is { IsWaiting: true, Activity: var activity }
-            && (activity.TestsScale ? _order.IsDue(tally, slot)
-                : activity.IsFirstStart || !slot.HasSize(activity.MinNodes) || !slot.CanUse(activity.Command));
+        if (!mayGoOn || last.Episode.Activity.TestsScale || (isRoundOver && isLastRound) || makesRoom)
+            return null;
+        var next = _order.ChooseOfSuite(slot);
+        if (next is null && _order.ChooseOfSuite(NewSlot) is null)
+            next = Search(slot);
+        return next is null ? null : Give(batch, next).Episodes[^1];
     }
 
     /// <summary>Merges a trial's profile into that of the search, and excludes the activities that lack a prerequisite.</summary>
@@ -145,6 +146,8 @@ internal sealed class EpisodeSearch
         var restNs = (long)(seconds * 1e9) - outcomes.Take(batch.Episodes.Length - 1).Sum(outcome => outcome.ElapsedNs);
         if (_running.Contains(batch))
             End(batch, passed == batch.Episodes.Length ? outcomes[^1] : null, Math.Max(1, restNs));
+        foreach (var tally in batch.Unchecked)
+            tally.UncheckedPasses--;
         foreach (var outcome in outcomes.Take(passed))
             TallyOf(outcome.Episode).Add(outcome);
         if (failed is [.., var last])
@@ -156,8 +159,15 @@ internal sealed class EpisodeSearch
     /// <summary>The first position in a new trial of any possible size.</summary>
     private EpisodeSlot NewSlot => SlotFor(WhyNoBystander is null ? null : Episode.NodeCount);
 
-    private EpisodeSlot SlotFor(int? nodes) =>
-        new(nodes, _profile, Abilities, _running.ConvertAll(batch => batch.Episodes[^1])) { SearchedShare = SearchedShare };
+    private EpisodeSlot SlotFor(int? nodes) => new(nodes, _profile, Abilities, _running.ConvertAll(batch => batch.Episodes[^1]));
+
+    private Episode? Search(EpisodeSlot slot) => HasTime() ? _order.Search(slot) : null;
+
+    /// <summary>Counts steps that another trial is counting too, because a job without work would wait until that trial has ended.</summary>
+    private Episode? CountAgain() =>
+        Tallies.FirstOrDefault(each => each is { IsOwed: true, Steps.IsEmpty: true, Activity.TestsScale: false } && HasTime()) is { } tally
+            ? tally.WithRoles(tally.CreateCounting())
+            : null;
 
     private EpisodeBatch Give(EpisodeBatch batch, Episode episode)
     {
@@ -173,6 +183,12 @@ internal sealed class EpisodeSearch
         var episode = batch.Episodes[^1];
         _running.Remove(batch);
         TallyOf(episode).End(episode, outcome, elapsedNs, _profile);
+        if (outcome is { WhyNot: null } && episode.IsTest)
+        {
+            batch.Unchecked.Add(TallyOf(episode));
+            TallyOf(episode).UncheckedPasses++;
+        }
+
         _order.Note(outcome?.Episode ?? episode, hasFailed: outcome is null, elapsedNs);
     }
 
@@ -206,4 +222,7 @@ internal sealed class EpisodeBatch(ImmutableArray<Episode> episodes)
 
     /// <summary>Whether the trial asks the search for further episodes.</summary>
     public bool IsOpen { get; init; }
+
+    /// <summary>The activity of each test that has passed so far. The checks at the end of the trial can still overrule that.</summary>
+    public List<ActivityTally> Unchecked { get; } = [];
 }

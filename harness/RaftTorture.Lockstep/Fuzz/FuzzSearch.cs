@@ -5,12 +5,12 @@ using RaftTorture.Scenarios.Plans;
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>
-/// Creates trials of episodes, and records their results. It shrinks failures first, then replays known findings, then searches.
+/// Creates trials of episodes, and records their results. Triage comes first, then the replays of known findings, then new episodes.
 /// </summary>
 /// <remarks>It keeps the files of the shortest trial of each finding, and of the trials that stay inconclusive.</remarks>
 /// <param name="addsNodes">False if the cluster has the same nodes whatever the episodes need.</param>
-/// <param name="knownIds">See <see cref="Triage.AddKnown"/>.</param>
-/// <param name="replays">The known findings to replay. One that wants no pass is only compared with the baseline.</param>
+/// <param name="knownIds">The findings that are expected, or were explained elsewhere.</param>
+/// <param name="replays">The known findings to replay.</param>
 /// <param name="compared">What is known about an older build, with which failures are compared first; null for none.</param>
 internal sealed class FuzzSearch(
     Plan plan, EpisodeSearch episodes, bool addsNodes = true, IReadOnlyCollection<string>? knownIds = null,
@@ -22,9 +22,6 @@ internal sealed class FuzzSearch(
 
     /// <summary>How often an inconclusive episode is repeated. A repeat in which its fault is not triggered decides nothing.</summary>
     private const int MaxRepeats = 4;
-
-    /// <summary>Once there are findings, the search ends this much earlier, to leave time to compare its last failures with them.</summary>
-    private const double ReserveSeconds = 20, BaselineReserveSeconds = 3 * ReserveSeconds, MaxReserveShare = 1.0 / 3;
 
     /// <summary>How many failures may wait for replays, and how many inconclusive trials are kept. Each has files on the disk.</summary>
     private const int MaxBacklog = 24;
@@ -39,19 +36,20 @@ internal sealed class FuzzSearch(
     private readonly List<(TestResult Entry, FailureShrinker? Failure)> _entries = [];
 
     private readonly List<EpisodeReplay> _replays =
-    [
-        .. (replays ?? []).Where(each => each.WantedPasses > 0).GroupBy(each => each.Test).Select(same => new EpisodeReplay([.. same])),
-    ];
+        [.. (replays ?? []).GroupBy(each => each.Test).Select(same => new EpisodeReplay([.. same]))];
 
-    /// <summary>It begins with the known findings that have failed on this build before, and were not decided then.</summary>
+    /// <summary>It begins with the findings for which this very build was blamed, because only the baseline can excuse them.</summary>
     private readonly List<BaselineComparison> _comparisons =
-        [.. (replays ?? []).Where(known => compared?.HasFailed(known) is true).Select(known => new BaselineComparison(known))];
+        [.. (replays ?? []).Where(known => known.IsBlamed && compared?.HasFailed(known) is true).Select(e => new BaselineComparison(e))];
 
     private readonly Dictionary<string, (string Trial, int Repeats)> _inconclusive = [];
     private readonly Dictionary<string, int> _endsOfLoggedFailures = [];
     private readonly Queue<Episode> _repeats = new();
     private readonly HashSet<string> _stalls = [], _completed = [];
-    private readonly ShrinkBudget _budget = new();
+
+    /// <summary>How many of the compared results are from earlier cases, which have recorded them already.</summary>
+    private readonly int _givenResults = compared?.Current.Count ?? 0;
+
     private Replays? _compared = compared;
     private int _trials;
     private bool _hasStayedInconclusive, _writesBack;
@@ -59,15 +57,6 @@ internal sealed class FuzzSearch(
     public EpisodeSearch Episodes => episodes;
 
     public Triage Triage { get; } = new(knownIds ?? []) { HasBaseline = compared is not null };
-
-    /// <summary>The share of the time limit in which a replay that has passed is repeated.</summary>
-    public double RepeatShare { get; init; } = 1;
-
-    /// <summary>The share of the time limit that is kept for repeating the last episodes, if they are inconclusive or fail.</summary>
-    public double RetryShare { get; set => field = Math.Min(value, MaxReserveShare); }
-
-    /// <summary>Whether another method of the validation has a new finding.</summary>
-    public bool HasFailedElsewhere { get; set; }
 
     public override Ledger Ledger => new([
         .. episodes.Tallies.Where(tally => tally.IsUntestable || tally.Episodes == 0).Select(tally => new TestResult(
@@ -83,7 +72,7 @@ internal sealed class FuzzSearch(
         Triage.Kept.Select(finding => finding.Failure.Trial).Union(_inconclusive.Values.Take(MaxBacklog).Select(each => each.Trial));
 
     public override IEnumerable<TestResult> ReplayResults =>
-        _replays.SelectMany(replay => replay.Results(Triage)).Concat(_compared?.Current ?? []);
+        _replays.SelectMany(replay => replay.Results(Triage)).Concat(_compared?.Current.Skip(_givenResults) ?? []);
 
     private bool HasBaseline => _compared is not null;
 
@@ -107,61 +96,47 @@ internal sealed class FuzzSearch(
         return addsNodes ? own with { Nodes = Episode.NodesFor(own) } : own;
     }
 
-    public override SweepTrial? Next(double elapsedShare)
+    public override SweepTrial? Next()
     {
-        _budget.AdvanceTo(elapsedShare);
         if (NextComparison() is { } comparison)
             return Compare(comparison);
-        if (UrgentFailure() is { } urgent)
-            return Shrink(urgent);
-        if (_replays.Where(each => each.WantsTrial(elapsedShare <= RepeatShare)).MinBy(each => (each.Trials, each.Cost)) is { } replay)
+        if (Triage.Next() is { } failure)
+            return Shrink(failure);
+        if (_replays.Where(each => each.WantsTrial()).MinBy(each => (each.Trials, each.Cost)) is { } replay)
         {
             var (known, moved) = replay.Begin();
             var (threshold, writesBack) = (replay.Known[0].SnapshotThreshold, replay.Known[0].WritesBack);
             return Create("replay", new(known), ended => EndReplay(replay, moved, ended), writesBack, threshold);
         }
 
-        var isRepeat = _repeats.TryDequeue(out var again);
-        var batch = isRepeat ? episodes.Repeat(again!) : MaySearch(elapsedShare) ? episodes.Next(HasCostlyStarts) : null;
-        if (batch is null)
-            return Triage.Next() is { } waiting ? Shrink(waiting) : null;
-        _budget.Searching++;
-        return Create(isRepeat ? "repeat" : "search", batch, EndSearch, _writesBack);
-    }
-
-    /// <summary>
-    /// Whether shrinking has a limited share of the time. Until there is a new finding it comes first, because the verdict depends on
-    /// whether each failure is an expected one. With costly starts, that could take all of the time.
-    /// </summary>
-    private bool LimitsShrinking => _replays is [] && Triage.UnfinishedCount <= MaxBacklog
-        && (HasBaseline || HasFailedElsewhere || Triage.HasNewFinding || (HasCostlyStarts && !plan.StopAtViolation));
-
-    /// <summary>The failure that is shrunk before the search continues; null for none.</summary>
-    private FailureShrinker? UrgentFailure()
-    {
-        var next = Triage.Next();
-        if (next is null || !LimitsShrinking)
-            return next;
-
-        // The first regression of a kind is always shrunk at once. The bugs of the baseline get only the share of duplicates.
-        var mayBeDuplicate = Triage.DoubtAbout(next) is not null;
-        var isFirstRegression = next.IsRegression && !mayBeDuplicate;
-        return isFirstRegression || _budget.Allows(mayBeDuplicate || HasBaseline, HasCostlyStarts) ? next : null;
+        if (_repeats.TryDequeue(out var again))
+            return Create("repeat", episodes.Repeat(again), EndSearch, _writesBack);
+        return MayBeginEpisode() && episodes.Next(HasCostlyStarts) is { } batch ? Create("search", batch, EndSearch, _writesBack) : null;
     }
 
     /// <summary>Returns the comparison with the baseline that gets the next trial; null if none is waiting.</summary>
     private BaselineComparison? NextComparison()
     {
-        _comparisons.Where(each => each is { IsDone: false, IsRunning: false }).ToList().ForEach(PlanNext);
+        // A supposed duplicate that has turned out to be a bug of its own needs the rest of its comparison.
+        var ofOwnBugs = Triage.All.Where(each => each is { IsDone: true, IsKnown: false }).Select(each => each.Comparison!);
+        var open = _comparisons.Where(each => !each.IsDone).Union(HasBaseline ? ofOwnBugs : []);
+        open.Where(each => each is { Status: BaselineStatus.Unconfirmed, IsRunning: false }).ToList().ForEach(PlanNext);
         return _comparisons.Find(each => each is { IsDone: false, IsRunning: false });
     }
 
     private void PlanNext(BaselineComparison comparison)
     {
-        var hasRegression = Triage.All.Any(each => each.IsRegression && Replays.IsSameFailure(each.Symptom, comparison.Test.Id));
-        comparison.PlanNext(_compared!, hasRegression);
+        comparison.PlanNext(_compared!, IsDuplicate(comparison));
         if (comparison.IsDone)
             Triage.Update();
+    }
+
+    /// <summary>Whether the search has hit a bug again that has its own comparison, as far as experiments have shown.</summary>
+    private bool IsDuplicate(BaselineComparison comparison)
+    {
+        if (replays is not null || Triage.All.FirstOrDefault(each => each.Comparison == comparison) is not { } failure)
+            return false;
+        return failure.IsKnown || Triage.DoubtAbout(failure) is not null;
     }
 
     /// <summary>The failures of one test share its comparison, so that no two run it at once.</summary>
@@ -200,7 +175,6 @@ internal sealed class FuzzSearch(
     private SweepTrial Shrink(FailureShrinker failure)
     {
         var (first, attempt) = (failure.First, new EpisodeBatch(failure.BeginAttempt()));
-        _budget.Shrinking++;
         return Create(
             "shrink", attempt, ended => EndAttempt(failure, ended), first.WritesBack, first.SnapshotThreshold, failure.WantsExt4Defaults);
     }
@@ -232,19 +206,10 @@ internal sealed class FuzzSearch(
         WhyNot = repeat.WhyNot ?? (repeat.Episode.Faults.Length < episode.Faults.Length ? "not all of its faults had a step" : null),
     };
 
-    /// <summary>Whether another episode may begin. Otherwise its cluster makes room for shrinking.</summary>
-    private bool MaySearch(double elapsedShare)
+    private bool MayBeginEpisode()
     {
-        var seconds = Triage.HasTriggers ? ReserveSeconds : 0;
-        if (HasBaseline && Triage.All.Count > 0)
-            seconds = BaselineReserveSeconds;
-        var reserve = Math.Max(Math.Min(seconds / plan.TimeLimitSeconds, MaxReserveShare), RetryShare);
-        IsOutOfTime |= reserve > 0 && elapsedShare > 1 - reserve;
-        _budget.AdvanceTo(elapsedShare);
-        episodes.SearchedShare = _budget.Searched;
-        var mustShrink = NextComparison() is not null || (LimitsShrinking ? UrgentFailure() is not null : Triage.HasBacklog);
         var mustStop = plan.StopAtViolation && Triage.All.Any(each => each.IsRegression || !HasBaseline);
-        return !IsOutOfTime && !mustShrink && !mustStop;
+        return !mustStop && Triage.UnfinishedCount <= MaxBacklog;
     }
 
     /// <summary>Whether a trial ends because a node has logged a failure. Otherwise a later episode would be blamed for it.</summary>
@@ -292,16 +257,16 @@ internal sealed class FuzzSearch(
             trial = new EpisodeTrial(own, cluster, known, batch.Planned) { AskForNext = batch.IsOpen ? AskForNext : null };
             trial.Conductor.KnownStalls = stalls;
             if (!isOnBaseline)
-                Enter(_ => trial.Conductor.Profiler.Adopt(episodes.Learn(trial.Conductor)));
+                Enter(() => trial.Conductor.Profiler.Adopt(episodes.Learn(trial.Conductor)));
             return trial;
         }
 
         Episode? AskForNext(EpisodeOutcome last)
         {
             Episode? next = null;
-            Enter(share =>
+            Enter(() =>
             {
-                var mayGoOn = MaySearch(share) && !IsPaused && !EndsAtLoggedFailure(trial!.Conductor.Cluster);
+                var mayGoOn = MayBeginEpisode() && !EndsAtLoggedFailure(trial!.Conductor.Cluster);
                 next = episodes.Continue(batch, last, trial!.Conductor, mayGoOn);
                 trial.Conductor.KnownStalls = [.. _stalls];
             });
@@ -310,7 +275,6 @@ internal sealed class FuzzSearch(
 
         string Add(TrialEnd end)
         {
-            Enter(_budget.AdvanceTo);
             var (blocker, begun) = (RuleOutcome.BlockerOf(end.Verdict, end.Result), AsRun()[..Math.Max(1, trial?.Begun ?? 0)]);
             var outcomes = OutcomesOf(batch, trial, end).ConvertAll(outcome => outcome with { Blocker = blocker });
             EpisodeFailure[] failures =
@@ -361,7 +325,6 @@ internal sealed class FuzzSearch(
     private void EndSearch(EndedTrial ended)
     {
         var batch = ended.Batch;
-        _budget.Searching--;
         foreach (var outcome in ended.Outcomes)
             Record(batch.IsOpen ? outcome : AsRepeatOf(batch.Episodes[0], outcome), ended.Name);
         Record(ended.Failures);
@@ -371,7 +334,6 @@ internal sealed class FuzzSearch(
     /// <summary>Records a shrinking attempt. A failure with another symptom becomes a separate finding.</summary>
     private void EndAttempt(FailureShrinker finding, EndedTrial ended)
     {
-        _budget.Shrinking--;
         var same = Array.Find(ended.Failures, failure => failure.Symptom == finding.Symptom);
         episodes.CountEpisodes(ended.Failures.FirstOrDefault()?.Episodes.Length ?? ended.Outcomes.Count);
         if (ended.IsCutShort && same is null)
@@ -379,6 +341,7 @@ internal sealed class FuzzSearch(
         else
             finding.EndAttempt(same, ended.Last);
         Triage.Update();
+
         foreach (var other in Record(ended.Failures.Where(failure => failure != same)).Where(_ => same is not null))
             other.Companions.Add(finding);
     }

@@ -11,8 +11,7 @@ internal sealed class KnownBugTally(KnownBugTest test)
     private readonly HashSet<Episode> _missed = [];
 
     private int _unchecked;
-    private bool _hasPassed, _isInconclusive;
-    private KnownBugResult? _final;
+    private bool _hasPassed, _hasFailed, _isInconclusive;
 
     public KnownBugTest Test => test;
 
@@ -20,19 +19,17 @@ internal sealed class KnownBugTally(KnownBugTest test)
 
     public long SpentNs { get; private set; }
 
-    public bool WantsEpisode => _final is null && _open is not [] && !IsRunning;
+    public bool WantsEpisode => !_hasFailed && _open is not [] && !IsRunning;
 
-    public KnownBugResult Result => _final ?? (
-        _open is not [] || _unchecked > 0 || _isInconclusive ? KnownBugResult.Unfinished
+    public bool IsUnfinished => !_hasFailed && (_open is not [] || _unchecked > 0);
+
+    public KnownBugResult Result =>
+        _hasFailed ? KnownBugResult.Failed
+        : IsUnfinished || _isInconclusive ? KnownBugResult.Unfinished
         : _hasPassed ? KnownBugResult.Passed
-        : KnownBugResult.NotApplicable);
+        : KnownBugResult.NotApplicable;
 
-    /// <summary>Gives it a result that needs no further episode. Only a failure overrules an earlier one.</summary>
-    public void Settle(KnownBugResult result)
-    {
-        if (result == KnownBugResult.Failed || (result != KnownBugResult.Unfinished && _final is null))
-            _final = result;
-    }
+    public void AddFailure() => _hasFailed = true;
 
     /// <param name="starts">The starting states of the activity, the default one first.</param>
     /// <param name="faults">Each possible fault at each step of the activity.</param>

@@ -1,33 +1,28 @@
+using System.Text.Json.Serialization;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>The one rule for replays: whether a failure is fixed, open or a regression, and on which build to run its test next.</summary>
+/// <summary>The one rule for triage: whether a failure is a regression, open or unconfirmed, and on which build to replay it next.</summary>
 /// <remarks>
-/// A failure is open as soon as its test fails on the baseline. It is a regression once it has failed here six times, or in all of four
-/// replays, and has passed at least as many replays on the baseline. If both builds are equal, each further failure falls on this build
-/// with a chance below one half. Under 2 % of such comparisons therefore end as a regression, over however many nights they continue.
+/// The test is replayed in pairs, on the baseline first. One failure there makes it an open bug. It is a regression once it has failed here
+/// eight times, or six times of six, and never there. If both builds are equal, each failure falls on this build with a chance of at most
+/// one half, so under 0.4 % of such comparisons end as a regression.
 /// </remarks>
-/// <param name="earlier">The results of earlier validations. Only those of the two builds count.</param>
+/// <param name="earlier">The failures of earlier validations. They never show that a bug is open or fixed.</param>
 /// <param name="current">The results of this validation.</param>
-/// <param name="build">The id of the tested build.</param>
+/// <param name="build">The fingerprint of the tested build.</param>
 /// <param name="baseline">The id of the older build; null for none.</param>
 public sealed class Replays(IReadOnlyList<TestResult> earlier, IReadOnlyList<TestResult> current, string? build, string? baseline)
 {
-    private const int FailuresOfRegression = 6;
+    private const int FailuresOfRegression = 8, FailuresInARow = 6, MaxPairs = 24, MaxPairsWithoutFailure = 10;
 
-    /// <summary>If this many replays on a build have all failed, or all come to nothing, more would show little.</summary>
-    public const int FewRuns = 4;
+    /// <summary>A test is given up on a build once it has come to no result this much more often than it has passed.</summary>
+    private const int MaxMisses = 4;
 
-    /// <summary>How often one validation runs a test on each build. The next one continues from there.</summary>
-    private const int MaxRuns = 12;
-
-    private readonly ILookup<string?, TestResult> _earlier = earlier.ToLookup(result => result.Test);
     private readonly ILookup<string?, TestResult> _current = current.ToLookup(result => result.Test);
-
-    private readonly HashSet<(string? Build, string Id)> _failures =
-        [.. earlier.Concat(current).Where(result => result.Failure is not null).Select(result => (result.Build, result.Failure!.Id))];
+    private readonly List<TestResult> _failures = [.. current.Where(result => result.Failure is not null)];
 
     public string? Build => build;
 
@@ -35,6 +30,8 @@ public sealed class Replays(IReadOnlyList<TestResult> earlier, IReadOnlyList<Tes
 
     /// <summary>The results that this validation has added.</summary>
     public IReadOnlyList<TestResult> Current => current;
+
+    private IEnumerable<TestResult> AllFailures => earlier.Where(result => result.Failure is not null).Concat(_failures);
 
     /// <summary>Whether two ids have the same symptom. A replay may narrow the trigger down, which changes the rest of the id.</summary>
     public static bool IsSameFailure(string id, string other) => SymptomOf(id) == SymptomOf(other);
@@ -45,72 +42,68 @@ public sealed class Replays(IReadOnlyList<TestResult> earlier, IReadOnlyList<Tes
     public ReplayCount Of(Reproducer known) => new(_current[known.Test], build, known.Id);
 
     /// <summary>Whether a finding has occurred on the tested build, now or earlier. No number of passes shows a fix then.</summary>
-    public bool HasFailed(Reproducer known) =>
-        (build is not null && known.FailedOn == build) || _failures.Contains((build, known.Id)) || HasFailed(known.Test, known.Id, build);
+    public bool HasFailed(Reproducer known) => (build is not null && known.FailedOn == build)
+        || AllFailures.Any(result => result.Build == build && (result.Failure!.Id == known.Id || IsFailureOf(result, known.Test, known.Id)));
 
-    /// <summary>
-    /// Whether an earlier validation saw a finding on the tested build, and the replays have neither excused it nor failed to repeat it.
-    /// </summary>
-    public bool IsOutstanding(Reproducer known)
-    {
-        var failed = earlier.Where(result => build is not null && result.Build == build && result.Failure?.Id == known.Id);
-        return baseline is null ? failed.Any() : !IsSettled(known.Test) && failed.Any(result => !IsSettled(result.Test));
-
-        bool IsSettled(string? test) => Compare(test, known.Id).Status is BaselineStatus.Open or BaselineStatus.NotReproduced;
-    }
-
-    /// <summary>How many replays on the tested build have passed so far and count towards a fix.</summary>
-    public int PassesTowardsFix(Reproducer known) =>
-        HasFailed(known) || Of(known).OtherFailures is not [] ? 0 : Total(known.Test, known.Id, build).Passes;
+    /// <summary>Whether the baseline has failed any test with the symptom of an id, in this validation or an earlier one.</summary>
+    public bool BaselineHasSymptom(string id) =>
+        baseline is not null && AllFailures.Any(result => result.Build == baseline && IsSameFailure(result.Failure!.Id, id));
 
     /// <summary>Decides whether the baseline has the failure of a test too.</summary>
+    /// <param name="test">Null if the failure has no reproducer.</param>
     public BaselineResult Compare(string? test, string id)
     {
-        if (HasFailed(test, id, baseline))
-            return new(BaselineStatus.Open, "its test fails on the baseline in the same way");
-        if (IsCrashOfBaseline(id))
-            return new(BaselineStatus.Open, "the baseline crashes with the same error");
-        var (here, there) = (Total(test, id, build), Total(test, id, baseline));
-        var counts = $"its test failed in {here.Failures} of {here.Runs} replays on this build, and passed {there.Passes} on the baseline";
-        var failsOften = here.Failures >= (here.Passes == 0 ? FewRuns : FailuresOfRegression);
-        if (failsOften && there.Passes >= here.Runs)
-            return new(BaselineStatus.Regression, counts);
-        if (there.Attempts == 0)
-            return new(BaselineStatus.Undecided, "it was not replayed on the baseline, because the time was up");
-        if (there.Passes == 0)
-            return new(BaselineStatus.Undecided, $"its test has not passed on the baseline: {there.WhyNoPass}");
-        return new(here is { Failures: 0, Passes: > 0 } ? BaselineStatus.NotReproduced : BaselineStatus.Undecided, counts);
+        var result = Decide(test, id);
+        if (result.Status != BaselineStatus.Unconfirmed || test is null || NextBuild(test, id) is not null)
+            return result;
+        return result with { IsFinal = true, IsKnownSymptom = BaselineHasSymptom(id) };
     }
 
-    /// <summary>Returns the build on which a failed test runs next; null if it is decided, or has had its replays for now.</summary>
-    public string? NextBuild(string test, string id)
+    /// <summary>Returns the build on which a failed test runs next; null once its comparison has ended.</summary>
+    /// <param name="isDuplicate">
+    /// Whether the same bug is compared in another test. This one then matters only as long as it fails every time.
+    /// </param>
+    public string? NextBuild(string test, string id, bool isDuplicate = false)
     {
-        if (baseline is null || Compare(test, id).Status is BaselineStatus.Open or BaselineStatus.Regression)
+        var (here, there) = (Count(test, id, build), Count(test, id, baseline));
+        if (baseline is null || Decide(test, id).Status != BaselineStatus.Unconfirmed || there.Misses >= MaxMisses + there.Passes)
             return null;
-        var (here, there) = (new ReplayCount(_current[test], build, id), new ReplayCount(_current[test], baseline, id));
-        var (allHere, allThere) = (Total(test, id, build), Total(test, id, baseline));
-        var mayRunThere = there.Attempts < (there.Passes == 0 ? FewRuns : MaxRuns);
-        var mayRunHere = here.Attempts < (here.Failures == 0 ? FewRuns : MaxRuns) && allThere.Passes > 0;
-
-        // The baseline goes first, because one failure there settles it.
-        var isBaselineBehind = allThere.Passes <= allHere.Runs;
-        if (mayRunThere && (isBaselineBehind || !mayRunHere))
+        if (isDuplicate && here.Attempts > here.Failures)
+            return null;
+        if (there.Passes < here.Runs)
             return baseline;
-        return mayRunHere ? build : null;
+        if (here.Attempts >= (here.Failures == 0 ? MaxPairsWithoutFailure : MaxPairs))
+            return null;
+        return there.Passes == here.Runs ? baseline : build;
     }
 
     private static string SymptomOf(string id) => Triggers.ParseId(id)?.Symptom ?? id;
 
-    private IEnumerable<TestResult> ResultsOf(string? test) => test is null ? [] : _earlier[test].Concat(_current[test]);
-
-    private ReplayCount Total(string? test, string id, string? on) => new(ResultsOf(test), on, id);
-
-    private bool HasFailed(string? test, string id, string? on) =>
-        ResultsOf(test).Any(result => result.Build == on && result.Failure is { } failure && IsSameFailure(failure.Id, id));
+    private static bool IsFailureOf(TestResult failed, string? test, string id) =>
+        test is not null && failed.Test == test && IsSameFailure(failed.Failure!.Id, id);
 
     /// <summary>The id of a crash with a message has its cause and its place. A bare signal says nothing about the bug.</summary>
-    private bool IsCrashOfBaseline(string id) => OperationTest.WithoutPrefix(id) is var crash && LoggedError.IsSpecificId(crash)
-        && _failures.Any(each => each.Build == baseline && OperationTest.WithoutPrefix(each.Id) == crash);
+    private static bool IsSameCrash(string id, string other) =>
+        OperationTest.WithoutPrefix(id) is var crash && LoggedError.IsSpecificId(crash) && OperationTest.WithoutPrefix(other) == crash;
+
+    private ReplayCount Count(string? test, string id, string? on) => new(test is null ? [] : _current[test], on, id);
+
+    private BaselineResult Decide(string? test, string id)
+    {
+        var ofBaseline = _failures.FindAll(result => result.Build == baseline);
+        if (ofBaseline.Exists(result => IsFailureOf(result, test, id)))
+            return new(BaselineStatus.Open, "its test fails on the baseline in the same way");
+        if (ofBaseline.Exists(result => IsSameCrash(id, result.Failure!.Id)))
+            return new(BaselineStatus.Open, "the baseline crashes with the same error");
+        var (here, there) = (Count(test, id, build), Count(test, id, baseline));
+        if (there.Attempts == 0)
+            return new(BaselineStatus.Unconfirmed, "the validation ended before it was replayed on the baseline");
+        if (there.Passes == 0)
+            return new(BaselineStatus.Unconfirmed, $"its test has not passed on the baseline: {there.WhyNoPass}");
+        var failsOften = here.Failures >= (here.Passes == 0 ? FailuresInARow : FailuresOfRegression);
+        var counts = $"its test failed in {here.Failures} of {here.Runs} replays on this build, and passed {there.Passes} on the baseline";
+        return new(failsOften && there.Passes >= here.Runs ? BaselineStatus.Regression : BaselineStatus.Unconfirmed, counts);
+    }
 }
 
 /// <summary>Counts the replays of one test on one build, for the finding with one id.</summary>
@@ -127,6 +120,9 @@ public sealed class ReplayCount(IEnumerable<TestResult> ofTest, string? build, s
 
     public int Runs => Passes + Failures;
 
+    /// <summary>How many came to no result, or failed in another way.</summary>
+    public int Misses => Attempts - Runs;
+
     /// <summary>The id under which it has failed again; null if it has not.</summary>
     public string? FailedAs => _results.Find(IsSame)?.Failure!.Id;
 
@@ -142,20 +138,31 @@ public sealed class ReplayCount(IEnumerable<TestResult> ofTest, string? build, s
 
 /// <summary>What the replays of a failure have shown about an older build, the <em>baseline</em>.</summary>
 /// <param name="Basis">The replays on which the status rests, as a clause.</param>
-public sealed record BaselineResult(BaselineStatus Status, string Basis);
+public sealed record BaselineResult(BaselineStatus Status, string Basis)
+{
+    /// <summary>Whether no further replay is due. Only a time limit or an interruption leaves a comparison unfinished.</summary>
+    [JsonIgnore]
+    public bool IsFinal { get => field || Status != BaselineStatus.Unconfirmed; init; }
 
-/// <summary>Whether a failure is new in this build, from the worst answer to the best.</summary>
+    /// <summary>Whether the comparison has ended unconfirmed, but this baseline has had the same symptom in some test.</summary>
+    [JsonIgnore]
+    public bool IsKnownSymptom { get; init; }
+
+    /// <summary>Whether the verdict can be valid despite the failure.</summary>
+    [JsonIgnore]
+    public bool IsExcused => Status == BaselineStatus.Open || IsKnownSymptom;
+}
+
+/// <summary>Whether a bug is new in this build. Of the answers for its tests, the earliest member counts.</summary>
 public enum BaselineStatus
 {
     /// <summary>Its test passes on the baseline, and fails again on this build.</summary>
     Regression,
 
-    /// <summary>The replays came to no result, for example because the time was up.</summary>
-    Undecided,
-
-    /// <summary>It is undecided because no replay has failed on either build.</summary>
-    NotReproduced,
-
     /// <summary>The baseline has the bug too.</summary>
     Open,
+
+    /// <summary>The replays have shown neither.</summary>
+    [JsonStringEnumMemberName("undecided")]
+    Unconfirmed,
 }

@@ -46,8 +46,17 @@ public sealed record Reproducer(string Id, long Seed)
     /// <summary>How often its replays have failed; null if that was not measured.</summary>
     public FailureRate? Rate { get; init; }
 
-    /// <summary>The id of the build on which it last failed; null if that is not known.</summary>
+    /// <summary>The fingerprint of the build on which it last failed; null if that is not known.</summary>
     public string? FailedOn { get; init; }
+
+    /// <summary>The hash of each file that this build read only after its start, by its path; null for none.</summary>
+    public IReadOnlyDictionary<string, string>? FailedWith { get; init; }
+
+    /// <summary>The flags for the nodes with which it was found, such as <c>--node-arg=--fast</c>; null for none.</summary>
+    public IReadOnlyList<string>? Options { get; init; }
+
+    /// <summary>False if it was an open bug or unconfirmed when it last failed.</summary>
+    public bool IsBlamed { get; init; } = true;
 
     /// <summary>What a replay must have in order to count, such as a power cut; null if that was not recorded.</summary>
     public IReadOnlyList<string>? Needs { get; init; }

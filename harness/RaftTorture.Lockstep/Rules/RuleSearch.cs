@@ -18,9 +18,6 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     /// <summary>A pass counts only when its cluster has stopped and the logs are checked, so a cluster must not live too long.</summary>
     private const int MaxTestsPerCluster = 8;
 
-    /// <summary>A rule's retries end when its tests have taken this share of the time limit, unless there are only a few rules.</summary>
-    private const double MaxShareOfRule = 0.25;
-
     /// <summary>Makes a snapshot due after a few batches of writes, in systems that take the threshold from the plan.</summary>
     private const int SnapshotThreshold = 50;
 
@@ -28,7 +25,6 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     private readonly List<(TestResult Entry, RuleFailure? Failure)> _entries = [];
 
     private readonly Dictionary<Rule, string> _explaining = [];
-    private readonly HashSet<Rule> _cutShort = [];
 
     /// <summary>For each rule, why a trial used kills instead of power cuts.</summary>
     private readonly Dictionary<Rule, string> _whyNoPowerCut = [];
@@ -42,8 +38,10 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     private int _extraTrials;
     private bool _writesBack;
 
-    public ImmutableArray<RuleTally> Tallies { get; } =
-        [.. rules.Select(rule => CreateTally(rule, plan, rules.Count, replays ?? [], isComparison))];
+    public ImmutableArray<RuleTally> Tallies { get; } = [.. rules.Select(rule => CreateTally(rule, replays ?? [], isComparison))];
+
+    /// <summary>Whether each case that passes runs once more, unless starts are costly.</summary>
+    public bool RepeatsPasses { get; init; }
 
     /// <remarks>
     /// A failure is named after its rule only when the ledger is read, because later baselines decide whether the rule is to blame.
@@ -105,21 +103,14 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         }
     }
 
-    /// <summary>Whether a rule was cut short or has attempts left, and no other cause was seen to block it.</summary>
-    public bool LacksTime(RuleTally tally) => !tally.IsStuck && tally.Outcome?.Blocker is null
-        && (_cutShort.Contains(tally.Rule) || tally.Next(elapsedShare: 1) is not null);
-
     /// <summary>Whether the id of a failure is final. A pending baseline may still show that the rule is not to blame.</summary>
     public bool IsSettled(RuleFailure failure) => failure.Suspects is [_, ..] suspects
         ? suspects.All(_repeated.Contains)
         : !TallyOf(failure.Rule).IsSuspected || failure.Failure.Crash is not null || TallyOf(failure.Rule).HasFinding;
 
-    public override SweepTrial? Next(double elapsedShare)
+    public override SweepTrial? Next()
     {
-        if (Wanted(elapsedShare).ToList() is not [var first, ..] wanted)
-            return null;
-        IsOutOfTime = elapsedShare > 1;
-        if (IsOutOfTime)
+        if (Wanted().ToList() is not [var first, ..] wanted)
             return null;
 
         // Only a cluster that begins with a restart rule has disks for power cuts. It can then run the other rules too.
@@ -154,7 +145,7 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         RuleTest? AskForNext()
         {
             var before = tests.Count;
-            Enter(share => Continue(tests, trial!.Conductor, share));
+            Enter(() => Continue(tests, trial!.Conductor));
             return tests.ElementAtOrDefault(before)?.Test;
         }
     }
@@ -182,9 +173,9 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     /// Lists the next test of each rule, the most urgent first. Every rule gets one test before any gets a second. A sweep that stops at
     /// its first finding confirms that finding first.
     /// </summary>
-    private IEnumerable<WantedTest> Wanted(double elapsedShare) =>
+    private IEnumerable<WantedTest> Wanted() =>
         from tally in Tallies
-        let next = tally.Next(replays is null && !HasCostlyStarts ? elapsedShare : 1)
+        let next = tally.Next(RepeatsPasses && !HasCostlyStarts)
         where next is not null
         let order = (!(plan.StopAtViolation && next.Value.Rank < 0), tally.HasBegun, next.Value.Rank)
         orderby order
@@ -194,12 +185,12 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     /// Gives a cluster another test. If starts are cheap, a retry or a more urgent test gets a new cluster instead. If starts are costly, a
     /// cluster takes every test that fits it, except those that only repeat a pass.
     /// </summary>
-    private void Continue(List<WantedTest> tests, Conductor c, double elapsedShare)
+    private void Continue(List<WantedTest> tests, Conductor c)
     {
         var (first, isCostly) = (tests[0].Test.Rule, HasCostlyStarts);
         var isFull = tests.Count == (isCostly ? 2 : 1) * MaxTestsPerCluster;
-        var wanted = Wanted(elapsedShare).Where(each => each.Test.Rule.WhyUntestable(c) is null).ToList();
-        if (isFull || elapsedShare > 1 || wanted.Find(Fits) is not { } next)
+        var wanted = Wanted().Where(each => each.Test.Rule.WhyUntestable(c) is null).ToList();
+        if (isFull || wanted.Find(Fits) is not { } next)
             return;
         var isNeededElsewhere = wanted.Exists(each => each.Choice.RunsAlone) || (next.Choice.IsRetry && !wanted[0].Choice.IsRetry);
         if (isCostly && isNeededElsewhere)
@@ -222,7 +213,6 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     private string AddAll(List<WantedTest> tests, string name, RuleTrial? trial, TrialEnd end)
     {
         var last = tests[^1];
-        last.Tally.Seconds += end.Seconds - (trial?.Earlier.LastOrDefault()?.EndNs / 1e9 ?? 0);
         if (tests.Count == 1)
             return Add(last, name, trial, end);
         var suspects = FindSuspects(tests, end.Verdict, trial!);
@@ -260,10 +250,9 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     /// <summary>Records a test that was not the last of its cluster, and so has not failed.</summary>
     private string AddEarlier(WantedTest test, RuleTrial trial, int index, TrialEnd end)
     {
-        var (earlier, startNs) = (trial.Earlier[index], index == 0 ? 0 : trial.Earlier[index - 1].EndNs);
+        var earlier = trial.Earlier[index];
         var result = earlier.Result with { Blockers = end.Result?.Blockers ?? [] };
         var outcome = RuleOutcome.From(result.ToVerdict(), result, test.Test.Rule) with { IsCaseSkipped = SkipsCase(earlier.Checks) };
-        test.Tally.Seconds += (earlier.EndNs - startNs) / 1e9;
         test.Tally.Add(test.Choice, outcome);
         SettleIfUntestable(test, outcome);
         Record(test.Test, earlier.Checks.Prepend(result.IsSetUp ? new TrialOutcome.Passed() : new TrialOutcome.NotTriggered(outcome.Why)));
@@ -272,14 +261,9 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         return $"{outcome.State} at {earlier.EndNs / 1e9:0.0} s, {outcome.Why}";
     }
 
-    private static RuleTally CreateTally(Rule rule, Plan plan, int rules, IEnumerable<Reproducer> replays, bool isComparison)
+    private static RuleTally CreateTally(Rule rule, IEnumerable<Reproducer> replays, bool isComparison)
     {
-        var hasRivals = rules * MaxShareOfRule > 1;
-        var tally = new RuleTally(rule)
-        {
-            MaxSeconds = hasRivals ? MaxShareOfRule * plan.TimeLimitSeconds : double.PositiveInfinity,
-            CountsFailures = isComparison,
-        };
+        var tally = new RuleTally(rule) { CountsFailures = isComparison };
         foreach (var known in replays.Where(each => each.Rule == rule))
             tally.WantPasses(known.Trial, known.WantedPasses);
         return tally;
@@ -319,7 +303,6 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         }
         else if (isCutShort)
         {
-            _cutShort.Add(rule);
             var blocker = trial?.Conductor.Profile.IsMeasured is true ? null : outcome.Blocker;
             outcome = outcome with { Why = $"{end.WhyStopped}: {outcome.Why}", Blocker = blocker, IsCutShort = true };
         }

@@ -14,9 +14,6 @@ internal sealed class RuleTally(Rule rule)
     /// <summary>How often a variant is attempted while its setups fail in different ways.</summary>
     private const int MaxAttemptsWithNewFailures = 12;
 
-    /// <summary>The share of the time limit during which passed cases are repeated.</summary>
-    private const double ShareForRepeats = 0.1;
-
     /// <summary>How often a variant must lack a prerequisite or crash before it is given up, and how often a passing case is run.</summary>
     private const int FewAttempts = 2;
 
@@ -38,16 +35,10 @@ internal sealed class RuleTally(Rule rule)
 
     public Rule Rule => rule;
 
-    /// <summary>After its tests have taken this long, a failed setup is not retried. Each case still gets its first test.</summary>
-    public double MaxSeconds { get; init; } = double.PositiveInfinity;
-
     /// <summary>
     /// Whether it only counts how often a known test fails. It then goes on after a failure, and does not look for its cause.
     /// </summary>
     public bool CountsFailures { get; init; }
-
-    /// <summary>The real time that its tests have taken.</summary>
-    public double Seconds { get; set; }
 
     public int Trials { get; private set; }
 
@@ -70,9 +61,6 @@ internal sealed class RuleTally(Rule rule)
     };
 
     public int PassedVariants => _variants.Count(variant => variant.Passed > 0);
-
-    /// <summary>Whether the setup of some case has failed twice in the same way, so that more time would hardly help.</summary>
-    public bool IsStuck => OpenSetupFailures.Any(failures => failures.HasRepeated);
 
     /// <summary>The last setup failure in a case that has not passed; null if there is none.</summary>
     public string? FailedSetup =>
@@ -132,13 +120,13 @@ internal sealed class RuleTally(Rule rule)
     }
 
     /// <summary>Returns the rule's most urgent trial, with a rank to compare it with other rules; null if no trial is needed.</summary>
-    /// <param name="elapsedShare">The share of the sweep's time limit that has passed.</param>
-    public (TrialChoice Choice, int Rank)? Next(double elapsedShare)
+    /// <param name="repeatsPasses">Whether a case that has passed runs once more.</param>
+    public (TrialChoice Choice, int Rank)? Next(bool repeatsPasses)
     {
         if (_suspicion is not null && !CountsFailures)
             return _suspicion.Next() is { } choice ? (choice, -1) : null;
         var variant = _variants.MinBy(RankOf)!;
-        if (_fixed is not null || RankOf(variant) is not { } rank || (rank >= RepeatRank && elapsedShare >= ShareForRepeats))
+        if (_fixed is not null || RankOf(variant) is not { } rank || (rank >= RepeatRank && !repeatsPasses))
             return null;
         var number = variant.FirstNumber + (variant.Attempts * rule.Variants);
         return (new(number) { IsConfirmation = variant.IsWithdrawn, IsRetry = variant.Outcome is { State: not RuleState.Held } }, rank);
@@ -259,7 +247,7 @@ internal sealed class RuleTally(Rule rule)
             return null;
         if (variant.Inconclusive > 0)
             return 1;
-        var isExtraSkipped = variant.FirstNumber >= Rule.TrialsPerRange && (_failure is not null || Seconds > MaxSeconds);
+        var isExtraSkipped = variant.FirstNumber >= Rule.TrialsPerRange && _failure is not null;
         if (variant.Case is null)
             return variant.Attempts == 0 && !isExtraSkipped ? 1 : null;
         if (ofCase.Sum(each => each.Passed) is > 0 and var built)
@@ -272,7 +260,7 @@ internal sealed class RuleTally(Rule rule)
         // Each approach may fail twice in the same way. Approaches are the case's variants, the races of candidates, or the two orders of
         // the followers.
         var approaches = ofCase.Length > 1 ? 1 : rule.Prerequisites.HasFlag(RulePrerequisites.Terms) ? 3 : 2;
-        return variant.SetupFailures.IsHopeless(approaches) || Seconds > MaxSeconds ? null : 1 + variant.Attempts;
+        return variant.SetupFailures.IsHopeless(approaches) ? null : 1 + variant.Attempts;
     }
 
     /// <summary>

@@ -14,12 +14,12 @@ internal sealed class CoverageCells(ValidationNews news)
     /// <summary>Returns the cell of a rule, an activity or an operation as a whole.</summary>
     public Cell Whole(SubjectStatus item, Method method)
     {
-        var failedAs = _outcome.Results[method].Entries.Where(test => test.Subject == item.Name).Select(test => test.Failure?.Id).ToList();
-        var findings = _outcome.Findings.Where(each => failedAs.Contains(each.Id) || PlacesOf(each, method, item.Name).Any()).ToList();
+        var failedAs = _outcome.Results.FailuresOf(method, item.Name).ToList();
+        var findings = _outcome.Findings.Where(each => failedAs.Contains(each.Id)).ToList();
         var classes = method == Method.Fuzz ? _outcome.Coverage.FaultClasses.Of(item.Name) : null;
         var state = item switch
         {
-            _ when findings is not [] || item.Validity == Validity.Invalid => CellState.Failed,
+            { Validity: Validity.Invalid } => CellState.Failed,
             { HasPassed: false } => _passedEarlier.Contains(item.Name) ? CellState.Earlier : CellState.Untested,
             { HasWarning: true } => CellState.Warned,
             _ => classes?.Covered < classes?.All ? CellState.Partly : CellState.Passed,
@@ -71,9 +71,7 @@ internal sealed class CoverageCells(ValidationNews news)
 
     /// <summary>The occurrences of a finding in one rule, activity or operation.</summary>
     private static IEnumerable<Occurrence> PlacesOf(Finding finding, Method method, string test) =>
-        from each in finding.Occurrences
-        where each.Case.Method == method && each.Seen.Where.Split(':', ' ')[0] == test
-        select each.Seen;
+        finding.Occurrences.Where(each => ValidationResults.IsIn(each, method, test)).Select(each => each.Seen);
 }
 
 internal enum CellState

@@ -11,6 +11,7 @@ namespace RaftTorture.Reporting.Campaigns;
 internal static class EntryText
 {
     private const int MaxPlaces = 3, MaxTitleLength = 330;
+    private const string KnownSymptom = " The baseline has had this symptom in another test, so it does not change the verdict.";
 
     public static string Title(Finding finding) => Title(finding.Title);
 
@@ -33,7 +34,7 @@ internal static class EntryText
         if (finding.Expected is { } reason)
             yield return ("expected", reason);
         else if (finding.Baseline is { Basis: var basis })
-            yield return ("baseline", $"{English.Capitalized(basis)}.");
+            yield return ("baseline", $"{English.Capitalized(basis)}.{(finding.Baseline.IsKnownSymptom ? KnownSymptom : "")}");
         foreach (var test in FindingTitle.PassingTests(seen.Trigger))
             yield return ("passes", test);
         if (FindingAssumptions.DescribeExt4(seen.Trigger) is { } ext4)
@@ -62,11 +63,11 @@ internal static class EntryText
     public static (string Sentence, string? Command)? NextStep(ValidationNews news)
     {
         var outcome = news.Outcome;
-        if (outcome.Findings.FirstOrDefault(finding => !finding.IsAccepted) is { } first)
+        if (outcome.Findings.FirstOrDefault(finding => finding.IsBlamed || finding.IsUndecided) is { } first)
         {
             var retest = news.RetestCommand(first);
             if (!first.IsBlamed)
-                return ("To compare this finding with the baseline, run:", news.CompareCommand(first));
+                return ("To compare this finding with the baseline again, run:", news.CompareCommand(first));
 
             // The time was up before the first replay or during shrinking. A retest has enough time to finish them.
             if (!outcome.IsRetest && retest is not null && first.Case.Method == Method.Fuzz

@@ -40,7 +40,7 @@ public sealed class ValidationNews(ValidationSummary outcome, Trend trend, Comma
 
     /// <summary>One line for each reason why the verdict is unknown, and for each bug that is new, fixed or still open.</summary>
     internal IReadOnlyList<Change> Changes => field ??= outcome.IsRetest ? [] : WithinLimit([
-        .. Entries(entry => entry[0].IsBlamed), .. Reasons(), .. Fixed(), .. Entries(entry => !entry[0].IsBlamed),
+        .. Entries(entry => !entry[0].IsAccepted), .. Reasons(), .. Fixed(), .. Entries(entry => entry[0].IsAccepted),
     ]);
 
     /// <summary>Says what its status means, if the validation has a baseline.</summary>
@@ -55,7 +55,7 @@ public sealed class ValidationNews(ValidationSummary outcome, Trend trend, Comma
     {
         ({ Expected: not null }, _) => "expected",
         ({ IsAccepted: true }, _) => "open bug",
-        ({ IsBlamed: false }, _) => "undecided",
+        ({ IsBlamed: false }, _) => "unconfirmed",
         ({ Baseline: not null }, FindingTrend.Ongoing or null) => "regression",
         ({ Baseline: not null }, _) => "new regression",
         (_, FindingTrend.Ongoing) => "still open",
@@ -79,7 +79,7 @@ public sealed class ValidationNews(ValidationSummary outcome, Trend trend, Comma
     /// <summary>The command that replays a finding and updates its status; null if there is no trend that has it.</summary>
     internal string? RetestCommand(Finding finding) => Nights is [] ? null : Command("retest", finding.Example.NeedsRoot, finding.Id);
 
-    /// <summary>The command that continues to compare a failure with the baseline.</summary>
+    /// <summary>The command that compares a failure with the baseline.</summary>
     internal string CompareCommand(Finding finding) =>
         $"{RetestCommand(finding) ?? CommandOf(finding)} {RepeatCommand.Quoted($"--baseline={outcome.Plan.Baseline!.Version}")}";
 

@@ -23,7 +23,7 @@ internal static class ValidationPage
         var reasons = outcome.IsComplete ? ValidationText.Undecided(outcome).Except(news.Changes.Select(change => change.Text))
             : ["This report is incomplete. Unless the command is still running, run it again to resume."];
         var (command, budget) = outcome.IsRetest ? ("retest", "retest")
-            : ("validate", $"{plan.BudgetMinutes} min from seed {plan.FirstSeed}");
+            : ("validate", $"{Validation.Describe(plan)}, from seed {plan.FirstSeed}");
         string?[] facts =
         [
             news.Tested, plan.Baseline is { } baseline ? $"baseline {baseline.Version}" : null, budget,

@@ -13,9 +13,10 @@ namespace RaftTorture.Worlds.Lockstep;
 /// <summary>A node of the <c>lockstep</c> world: its network and its clock. The object stays the same across restarts.</summary>
 /// <param name="ownsClock">Whether it runs under a <see cref="Timekeeper"/>. Otherwise it is stopped between its steps.</param>
 /// <param name="callLog">The file to which the tracer appends its disk calls; empty for none.</param>
-internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock, string callLog = "") : IDisposable
+/// <param name="fileLog">The same for the files that the node executes or reads.</param>
+internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock, string callLog = "", string fileLog = "") : IDisposable
 {
-    /// <summary>Names the file to which all tracers append the files that their nodes execute or read.</summary>
+    /// <summary>Names the file in the run directory to which the tracers append the files that their nodes execute or read.</summary>
     public const string FileLogVariable = "RAFTTORTURE_FILE_LOG";
 
     /// <summary>After this many consecutive steps in which the node never became idle, steps are cut short until it does again.</summary>
@@ -94,7 +95,6 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     {
         if (!ownsClock)
             return command;
-        var fileLog = Environment.GetEnvironmentVariable(FileLogVariable) is { Length: > 0 } named ? Path.GetFullPath(named) : "";
         var (keeper, hold) = (new Timekeeper(data.ForNode, callLog, fileLog), HoldAtStart);
         (Data, HoldAtStart) = (data, DiskHold.None);
         _keepers.Add(keeper);

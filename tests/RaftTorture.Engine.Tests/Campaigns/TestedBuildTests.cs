@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using RaftTorture.Campaigns;
 using RaftTorture.Engine.Methods;
 using RaftTorture.TestKit;
 
@@ -21,19 +22,42 @@ public sealed class TestedBuildTests
     [TearDown]
     public void Remove() => _folder?.Delete(recursive: true);
 
-    [TestCase("touch node", true, true)]
-    [TestCase("echo 2 > node", false, true)]
-    [TestCase("echo 2 > untracked", false, false)]
-    [TestCase("echo 2 | tee node > source", false, false)]
-    [TestCase("echo 2 | tee node > source && commit -a", false, false)]
-    public void Builds_of_one_clean_commit_have_one_id_and_each_its_own_hash(string change, bool hasSameHash, bool hasSameId)
+    [TestCase("touch node", true)]
+    [TestCase("commit --allow-empty", true)]
+    [TestCase("echo 2 > node", false)]
+    [TestCase("echo 2 > untracked", false)]
+    public void The_fingerprint_depends_on_the_contents_of_the_files_and_not_on_the_commit(string change, bool isSame)
     {
         var before = Build();
 
         Run(change);
 
-        Assert.That((Build().Hash == before.Hash, Build().Id == before.Id), Is.EqualTo((hasSameHash, hasSameId)));
-        Assert.That(before.HasChanged(), Is.EqualTo(!hasSameHash));
+        Assert.That((Build().Hash == before.Hash, before.FindChangedFile() is null), Is.EqualTo((isSame, isSame)));
+    }
+
+    [Test]
+    public void A_link_that_leads_to_another_release_changes_the_build()
+    {
+        Run("mkdir a b && cp -p node a && cp -p node b && ln -s a current");
+        var node = Path.Combine(_folder.FullName, "current", "node");
+        var build = new TestedBuild([node], []);
+
+        Run("ln -sfn b current");
+
+        Assert.That(build.FindChangedFile(), Is.EqualTo(node));
+    }
+
+    [TestCase("touch source", true)]
+    [TestCase("echo 2 > source", false)]
+    public void A_fix_in_a_module_that_loads_late_makes_another_build(string change, bool hasFailed)
+    {
+        var build = Build();
+        var late = build.AddLateFiles([Path.Combine(_folder.FullName, "source"), Path.Combine(_folder.FullName, "node")]);
+        var plan = new CampaignPlan { Build = build.Hash, Known = [new("one-vote", 1) { FailedOn = build.Hash, FailedWith = late }] };
+
+        Run(change);
+
+        Assert.That((late!.Count, TestedBuild.WithoutOutdatedFailures(plan).Known![0].FailedOn is not null), Is.EqualTo((1, hasFailed)));
     }
 
     [Test]
@@ -76,7 +100,7 @@ public sealed class TestedBuildTests
     }
 
     private TestedBuild Build() =>
-        new([Path.Combine(_folder.FullName, "node"), Path.Combine(_folder.FullName, "untracked")], [], SourceCommit.Of(_folder.FullName));
+        new([Path.Combine(_folder.FullName, "node"), Path.Combine(_folder.FullName, "untracked")], []);
 
     private void Run(string script)
     {
