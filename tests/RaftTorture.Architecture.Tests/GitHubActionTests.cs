@@ -46,6 +46,17 @@ public sealed class GitHubActionTests
             Is.EqualTo("<validate><my raft.yaml><--budget><5><--trend><store/run-0/trend/kept/trend.jsonl><--baseline=1.3><--rate><50>"));
     }
 
+    [TestCase("false", "")]
+    [TestCase("true", "<--quick>")]
+    public void A_validation_has_no_budget_by_default_and_can_be_quick(string quick, string flag)
+    {
+        Run(Release, "step download", "mkdir kept", $"SYSTEM=a BUDGET= QUICK={quick} TREND=kept ARGUMENTS= step run");
+
+        Assert.That(
+            File.ReadAllText(Path.Combine(_runner.FullName, "store/arguments")),
+            Is.EqualTo($"<validate><a><--trend><store/run-0/trend/kept/trend.jsonl>{flag}"));
+    }
+
     [Test]
     public void Without_a_system_or_arguments_the_action_uses_the_run_command()
     {

@@ -129,6 +129,15 @@ public class TrendTests : ValidationFixture
         Assert.That(warnings, Has.Count.EqualTo(1));
     }
 
+    [Test, Platform("Linux")]
+    public void A_trend_that_cannot_be_written_is_refused_and_one_that_can_leaves_nothing_behind()
+    {
+        TrendFile.DemandWritable(Path.Combine(Folder.FullName, "new", "trend.jsonl"));
+
+        Assert.That(() => TrendFile.DemandWritable("/proc/trend.jsonl"), Throws.TypeOf<PlanException>());
+        Assert.That(Folder.GetFileSystemInfos(), Is.Empty);
+    }
+
     [Test]
     public void Campaigns_that_end_at_once_are_all_recorded()
     {

@@ -1,21 +1,13 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.Json.Serialization;
-using System.Text.RegularExpressions;
 using System.Xml.Linq;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Lockstep;
 using RaftTorture.TestKit;
 
 namespace RaftTorture.EndToEnd.Tests;
 
-/// <summary>Tests <c>raft-torture validate</c> with real processes. <c>ValidationTests</c> tests the schedule and the report.</summary>
+/// <summary>Tests <c>raft-torture validate</c> with real processes. <c>ValidationTests</c> tests the cases and the report.</summary>
 [FullTier]
 public class ValidateTests : SweepFixture
 {
-    private static readonly JsonSerializerOptions Json =
-        new(JsonSerializerDefaults.Web) { Converters = { new JsonStringEnumConverter(JsonNamingPolicy.KebabCaseLower) } };
-
     [Test, Slow, UsesAllCores, Smoke]
     public async Task A_node_that_forgets_its_vote_has_the_same_findings_in_every_report_format()
     {
@@ -35,28 +27,15 @@ public class ValidateTests : SweepFixture
         Assert.That(File.ReadAllText(Path.Combine(files, "report.html")), Does.Contain("both lead term"));
     }
 
-    /// <remarks>
-    /// How long it takes to decide every rule and activity depends on the machine. So the test gives a large budget, interrupts the
-    /// validation when all is decided, and resumes it with its time used up. The paced runs are small, to leave the cores to the sweeps.
-    /// </remarks>
     [Test, Slow, UsesAllCores]
-    public async Task A_correct_system_is_valid_without_expected_gaps()
+    public async Task The_suite_of_a_correct_system_is_valid_without_expected_gaps()
     {
-        var (files, trend) = (Path.Combine(Folder, "files"), Path.Combine(Folder, "trend.jsonl"));
-        var journal = Path.Combine(files, "cases.jsonl");
-        string[] flags = [TinyRaft(), "--budget", "30", "--node-count", "3", "--rate", "50", "--out", files, "--trend", trend];
-        using var first = TortureRun.StartValidate(flags);
-        await first.UntilAsync(
-            () => HasDecidedRun(journal) && HasDecidedOperations(journal) && HasDecidedSearch(files), "a decision",
-            TimeSpan.FromMinutes(15));
-        Signals.Send(first.Process.Id, Signals.Terminate);
-        var interrupted = await first.EndAsync();
-        File.WriteAllText(journal, Regex.Replace(File.ReadAllText(journal), "(?<=\"spentSeconds\":)[0-9.]+", "3600"));
-        using var rest = TortureRun.StartValidate(flags);
+        var trend = Path.Combine(Folder, "trend.jsonl");
+        using var run = TortureRun.StartValidate(TinyRaft(), "--quick", "--node-count", "3", "--rate", "50", "--trend", trend);
 
-        var (exitCode, output, error) = await rest.EndAsync();
+        var (exitCode, output, error) = await run.EndAsync(TimeSpan.FromMinutes(15));
 
-        Assert.That((interrupted.ExitCode, exitCode), Is.EqualTo((ExitCode.Unknown, ExitCode.Valid)), output + error);
+        Assert.That(exitCode, Is.EqualTo(ExitCode.Valid), output + error);
         Assert.That(output, Does.Match(@"no finding; [1-9]\d rules and [1-9][\d,]* tests passed\n"));
         Assert.That(File.ReadAllLines(trend), Has.Length.EqualTo(2));
     }
@@ -93,6 +72,23 @@ public class ValidateTests : SweepFixture
     }
 
     [Test]
+    public async Task A_baseline_that_loads_the_tested_module_in_place_of_its_own_is_refused()
+    {
+        var (system, old) = (TinyRaft(("def main():", "import extra\n\n\ndef main():")), Directory.CreateDirectory($"{Folder}/old"));
+        var (module, baseline) = (Path.Combine(Folder, "extra.py"), Path.Combine(old.FullName, "node"));
+        File.WriteAllText(module, "a = 2");
+        File.WriteAllText(Path.Combine(old.FullName, "extra.py"), "a = 1");
+        File.WriteAllText(baseline, "#!/bin/sh\nexec python3 \"$@\"\n");
+        if (OperatingSystem.IsLinux())
+            File.SetUnixFileMode(baseline, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        using var run = TortureRun.StartValidate(system, "--baseline", baseline);
+
+        var (exitCode, _, error) = await run.EndAsync();
+
+        Assert.That((exitCode, error.Contains(module)), Is.EqualTo((ExitCode.BadArguments, true)), error);
+    }
+
+    [Test]
     public async Task A_module_that_the_node_imports_is_part_of_its_build()
     {
         var (system, module) = (TinyRaft(("def main():", "import extra\n\n\ndef main():")), Path.Combine(Folder, "extra.py"));
@@ -123,20 +119,5 @@ public class ValidateTests : SweepFixture
 
         Assert.That((exitCode, Directory.GetFileSystemEntries(run.Store).Length), Is.EqualTo((ExitCode.BadArguments, 0)));
         Assert.That(error, Does.Contain(message));
-    }
-
-    /// <summary>Whether a paced run has a verdict. No other case has a list of situations.</summary>
-    private static bool HasDecidedRun(string journal) =>
-        File.Exists(journal) && Regex.IsMatch(File.ReadAllText(journal), """{"case":\d+,"validity":"(in)?valid",.*"coverage":\[""");
-
-    /// <summary>Whether the last operation test that tiny-raft supports has ended.</summary>
-    private static bool HasDecidedOperations(string journal) => File.ReadAllText(journal).Contains("\"subject\":\"empty-disk\"");
-
-    /// <summary>Whether the search, which follows the rules, has hit a failure or has decided every activity so far.</summary>
-    private static bool HasDecidedSearch(string files)
-    {
-        var report = Path.Combine(files, "runs", "case-1", "latest", "method-result.json");
-        var entries = File.Exists(report) ? JsonNode.Parse(File.ReadAllText(report))!["result"]!["tests"] : null;
-        return new Ledger(entries.Deserialize<TestResult[]>(Json) ?? []).Decide(requiresPrerequisites: false) != Validity.Unknown;
     }
 }

@@ -22,9 +22,10 @@ internal sealed class ValidationProgress(Func<CampaignCase, (string Counts, IEnu
         var found = soFar.IsRetest ? Retest.Summarize(soFar.Retests.Where(each => each.Status != RetestStatus.NotTriggered)) : Found();
         var time = Clock(elapsed) + (soFar.Plan.RunsToEnd ? "" : $" of {Clock(TimeSpan.FromMinutes(soFar.Plan.BudgetMinutes))}");
         var methods = cases.Select(each => each.Progress is var (counts, _) ? $"{each.Name}: {counts}" : each.Name);
+        var idle = soFar.IsRetest || soFar.Lines.Any(line => line.Ran!.Method != Method.Check) ? "between tests" : "forecast";
         return ($"{time}  {Join(methods)}", Join(cases.Select(each => each.Name)));
 
-        string Join(IEnumerable<string> parts) => string.Join("; ", parts.DefaultIfEmpty("between tests").Prepend(found).Except([""]));
+        string Join(IEnumerable<string> parts) => string.Join("; ", parts.DefaultIfEmpty(idle).Prepend(found).Except([""]));
     }
 
     private string Found() => _ids switch

@@ -61,8 +61,10 @@ public static class TrendFile
         try
         {
             var file = OutputFile.Resolve(path);
-            file.Directory!.Create();
-            using var _ = Lock(file);
+            var folder = file.Directory!;
+            while (!folder.Exists)
+                folder = folder.Parent!;
+            using var _ = Lock(new(Path.Combine(folder.FullName, file.Name)));
             if (file is { Exists: true, Length: > 0 })
                 Replace(file, [File.ReadAllText(file.FullName)]);
         }
