@@ -21,7 +21,7 @@ public sealed record Finding(string Id, IReadOnlyList<(CampaignCase Case, Occurr
     /// <summary>Whether it makes the verdict invalid. With a baseline only a regression does.</summary>
     public bool IsBlamed => Expected is null && Baseline is null or { Status: BaselineStatus.Regression };
 
-    /// <summary>Whether it makes the verdict unknown, because it is unconfirmed and the baseline is not known to have its symptom.</summary>
+    /// <summary>Whether it makes the verdict unknown, because it is unconfirmed and its symptom is new to the baseline.</summary>
     public bool IsUndecided => Expected is null && Baseline is { Status: BaselineStatus.Unconfirmed, IsKnownSymptom: false };
 
     /// <summary>The id of the finding under which the report lists this one; null if this one is the first of its entry.</summary>

@@ -65,7 +65,7 @@ internal sealed class Suite(Func<ValidationSummary> summarize)
         };
     }
 
-    /// <summary>One replay of each known finding, one test, and the operations. The replays that show a fix follow, unless it is quick.</summary>
+    /// <summary>One replay of each known finding, one test, the operations, and then the replays that show a fix.</summary>
     public IEnumerable<CampaignCase> InRealTime()
     {
         foreach (var each in RealTimeReplays(turn: 0))
@@ -140,8 +140,8 @@ internal sealed class Suite(Func<ValidationSummary> summarize)
     /// <summary>Lists the new findings that only real-time tests have hit.</summary>
     /// <remarks>None is shrunk while there are explained findings, which are fixed first and may be its cause.</remarks>
     public IEnumerable<Finding> Shrinkable() => SoFar.Findings.Any(each => each is { IsBlamed: true, Example.IsExplained: true }) ? []
-        : SoFar.Findings.Where(each =>
-            each is { Case: { Method: Method.Run, Known: null }, IsBlamed: true, Shrunk: null, Example.IsSecondary: false, GroupedUnder: null });
+        : SoFar.Findings.Where(each => each.Case is { Method: Method.Run, Known: null })
+            .Where(each => each is { IsBlamed: true, Shrunk: null, Example.IsSecondary: false, GroupedUnder: null });
 
     private bool MayRun(Method method) =>
         !Plan.IsRetest && !SoFar.HasStopped && Plan.Methods!.Contains(method) && SoFar.Coverage.Skipped.All(each => each.Method != method);

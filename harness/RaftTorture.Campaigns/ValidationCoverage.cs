@@ -111,7 +111,7 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
             : new(name, Validity.Unknown, "the validation ended before this test could start") { IsUnfinished = true };
     }
 
-    /// <summary>Merges the results of each item across all cases. The most conclusive case gives the reason, and the ledger the verdict.</summary>
+    /// <summary>Merges all cases. The most conclusive one gives the reason of an item, and the ledger its verdict.</summary>
     private SubjectStatus[] Merge(Method method) => WithFailures(
         method, results[method].SelectMany(result => result.Subjects).GroupBy(item => item.Name).Select(same => Merge(method, same)));
 

@@ -107,7 +107,7 @@ public sealed record ValidationSummary : CampaignSummary
         where !IsExcused(known) && (known.IsBlamed || !Replays.BaselineHasSymptom(known.Id))
         select known;
 
-    /// <summary>The expected ids of real-time findings that are fixed. Such an id has no trigger, so it would cover any later bug.</summary>
+    /// <summary>The expected ids of fixed real-time findings. They have no trigger, so they would cover any later bug.</summary>
     internal IEnumerable<string> Lapsed => Known.Where(HasLapsed).Select(known => known.Id).Union(Plan.Lapsed ?? []);
 
     /// <summary>What a case of <c>fuzz</c> needs to compare its failures with the baseline; empty without one.</summary>
@@ -176,7 +176,7 @@ public sealed record ValidationSummary : CampaignSummary
 
     internal bool IsFixed(Reproducer known) => Retest.Decide(known, Replays, seen: null, Plan).Status == RetestStatus.Fixed;
 
-    /// <summary>Whether the baseline has failed the test of a known finding, or this build has passed that of one that was no regression.</summary>
+    /// <summary>Whether the test of a known finding has failed on the baseline, or was no regression and has now passed here.</summary>
     internal bool IsExcused(Reproducer known) => Plan.Baseline is not null
         && (Replays.Compare(known.Test, known.Id).Status == BaselineStatus.Open || (!known.IsBlamed && Replays.Of(known).Passes > 0));
 

@@ -94,7 +94,7 @@ public class BaselineTests : ValidationFixture
     public async Task A_second_test_of_an_open_bug_is_compared_only_until_it_passes_here()
     {
         var outcome = await PlayAsync(each =>
-            each is { Method: Method.Run, Seed: 1 } or { Method: Method.Run, Seed: 2, Known: null } ? Found(each, Seen("stale-read")) : null);
+            each is { Method: Method.Run } and ({ Seed: 1 } or { Seed: 2, Known: null }) ? Found(each, Seen("stale-read")) : null);
 
         Assert.That(Played.Count(each => each is { IsComparison: true, Seed: 2 }), Is.EqualTo(2));
         Assert.That((outcome.Findings.Single().Baseline!.Status, outcome.Validity), Is.EqualTo((BaselineStatus.Open, Validity.Valid)));

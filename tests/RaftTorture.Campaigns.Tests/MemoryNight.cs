@@ -30,7 +30,8 @@ internal sealed class MemoryNight
         { Known: not null } => null,
         { Method: Method.Rules } => ScriptedPlayer.Tested(
             each, [.. (each.Part ?? Shard.Whole).Rules.Select(rule => new SubjectStatus(rule, Validity.Valid, "seen"))]),
-        { Method: Method.Fuzz } => Search(JsonSerializer.Deserialize<CampaignCase>(JsonSerializer.Serialize(each, RunJson.Line), RunJson.Line)!),
+        { Method: Method.Fuzz } =>
+            Search(JsonSerializer.Deserialize<CampaignCase>(JsonSerializer.Serialize(each, RunJson.Line), RunJson.Line)!),
         _ => null,
     };
 

@@ -35,6 +35,7 @@ public class ReproducerFileTests : ValidationFixture
         Base with { Method = Method.Run, Workload = "set", Nemesis = "paced,kill", Nodes = 4, TimeLimitSeconds = 60 },
         Base with { Method = Method.Run, Seed = 1, Plan = "seed: 3\nscenario:\n- kill leader\n" },
         Base with { Method = Method.Check, Seed = 1 },
+        Base with { Method = Method.Run, Options = ["--node-arg=a: b"], FailedWith = new Dictionary<string, string> { ["a #.py"] = "12" } },
         Base with { Method = Method.Run, Needs = ["power", "shutdown"] },
         Base with { Method = Method.Run, Needs = [] },
     }.Select((finding, n) => new TestCaseData(finding).SetArgDisplayNames($"{finding.Method} {n}"));

@@ -103,7 +103,7 @@ public class SuiteTests : ValidationFixture
         Assert.That((outcome.Validity, outcome.Coverage.Rules.Single().HasPassed), Is.EqualTo((Validity.Unknown, false)));
     }
 
-    /// <summary>Random nights fill a trend. A validation and a retest then continue it, and none of their cases comes to a result.</summary>
+    /// <summary>Random nights fill a trend. A validation and a retest continue it, and none of their cases has a result.</summary>
     [Test]
     public async Task Without_the_results_of_this_command_no_trend_makes_anything_valid_fixed_or_open()
     {
@@ -215,7 +215,7 @@ public class SuiteTests : ValidationFixture
     private async Task<ValidationSummary> NightAsync(CampaignPlan plan, Func<CampaignCase, bool> fails, string? build = null)
     {
         Campaign = Continue(plan, build);
-        var outcome = await PlayAsync(each => each.Method == Method.Run && fails(each) ? Found(each, Stale) : null, $"night-{Played.Count}");
+        var outcome = await PlayAsync(each => each.Method == Method.Run && fails(each) ? Found(each, Stale) : null, $"{Played.Count}");
         Record(outcome);
         return outcome;
     }

@@ -134,7 +134,8 @@ public class ValidationVerdictTests : ValidationFixture
 
         await PlayAsync(each => each is { Method: Method.Run, Seed: 1 } ? Found(each, seen) : null);
 
-        Assert.That(Played.Where(each => each.Method == Method.Run).Take(2).Select(each => each.WritesBack), Is.EqualTo([false, writesBack]));
+        var runs = Played.Where(each => each.Method == Method.Run).Take(2);
+        Assert.That(runs.Select(each => each.WritesBack), Is.EqualTo([false, writesBack]));
     }
 
     [TestCase("valid", Validity.Valid)]

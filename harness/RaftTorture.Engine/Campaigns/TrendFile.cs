@@ -40,7 +40,7 @@ public static class TrendFile
         }
     }
 
-    /// <summary>Reads the trend for a plan. The findings of a validation may be under another spelling of the path of its target file.</summary>
+    /// <summary>Reads the trend for a plan. Earlier validations may have spelled the path of its target file differently.</summary>
     /// <inheritdoc cref="Read(string)"/>
     public static Trend Read(string path, CampaignPlan plan)
     {

@@ -8,7 +8,7 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Campaigns;
 
-/// <summary>The loop of <c>validate</c> and <c>retest</c>: the suite and then the search, in lockstep and in real time side by side.</summary>
+/// <summary>The loop of <c>validate</c> and <c>retest</c>: the suite and then the search, in lockstep and in real time.</summary>
 /// <remarks>Each worker retries its own case and triages its failures. The clock only ends the search, and enforces a hard limit.</remarks>
 /// <param name="runAsync">Runs one case.</param>
 public sealed class ValidationRun(CampaignDirectory directory, Func<CampaignCase, CancellationToken, Task<CaseResult>> runAsync)
@@ -103,7 +103,7 @@ public sealed class ValidationRun(CampaignDirectory directory, Func<CampaignCase
         }
     }
 
-    /// <summary>The activities come last, because their case goes on with the search. It leaves half of that to the real-time tests.</summary>
+    /// <summary>The activities come last, because their case goes on with the search. Real-time tests get half of that.</summary>
     private async Task RunInTurnAsync()
     {
         await RunAllAsync(Suite.Rules());

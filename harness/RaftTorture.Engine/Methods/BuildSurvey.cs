@@ -38,7 +38,8 @@ public sealed class BuildSurvey(Func<Plan, RunDirectory, CancellationToken, Task
         if (subject.Baseline is not { } older)
             return plan;
         var version = plan.Baseline!.Version;
-        var hasSameFiles = read[0] is [] ? subject.Build.Files.ToHashSet().SetEquals(older.Build!.Files) : read[0].ToHashSet().SetEquals(read[1]);
+        var (own, others) = read[0] is [] ? (subject.Build.Files, older.Build!.Files) : (read[0], read[1]);
+        var hasSameFiles = own.ToHashSet().SetEquals(others);
         var shared = read[0].Intersect(read[1]).Except(subject.NamedFiles.Select(Path.GetFullPath));
         var problem = hasSameFiles ? "the same files as the tested build"
             : shared.FirstOrDefault(file => HasOwnCopy(version, file)) is { } borrowed ? $"{borrowed} of the tested build, and not its own"
@@ -54,7 +55,7 @@ public sealed class BuildSurvey(Func<Plan, RunDirectory, CancellationToken, Task
         return plan with { Baseline = new(version, $"baseline {older.Build!.Hash}") };
     }
 
-    /// <summary>Whether the folders of a baseline have another version of a file, as <c>old/src/raft.py</c> is of <c>src/raft.py</c>.</summary>
+    /// <summary>Whether a baseline has another version of a file, as <c>old/src/raft.py</c> is of <c>src/raft.py</c>.</summary>
     private static bool HasOwnCopy(string baseline, string file)
     {
         if (!SystemName.IsPath(baseline))
@@ -122,7 +123,7 @@ public sealed class BuildSurvey(Func<Plan, RunDirectory, CancellationToken, Task
     }
 
     /// <summary>Starts the nodes in the process of the survey, and stops them as soon as they run.</summary>
-    internal static async Task<CaseResult> StartNodesAsync(TestRun template, Action<string> clusterEnded, CancellationToken interrupt)
+    internal static async Task<CaseResult> StartNodesAsync(TestRun template, Action<string, bool> clusterEnded, CancellationToken interrupt)
     {
         if (!template.Plan.Traits().IsStepped)
         {
@@ -135,7 +136,7 @@ public sealed class BuildSurvey(Func<Plan, RunDirectory, CancellationToken, Task
         sweep.Jobs = 1;
         sweep.ClusterEnded = (directory, isOnBaseline) =>
         {
-            clusterEnded(directory);
+            clusterEnded(directory, isOnBaseline);
             _ = stop.CancelAsync();
         };
         sweep.ClusterStarted = () =>

@@ -70,7 +70,7 @@ public sealed class MethodRun
         {
             Write(Case.Method switch
             {
-                _ when _request.IsSurvey => new(await BuildSurvey.StartNodesAsync(template, cluster => NoteFiles(cluster, false), interrupt)),
+                _ when _request.IsSurvey => new(await BuildSurvey.StartNodesAsync(template, NoteFiles, interrupt)),
                 _ when _request.IsForecast => await ForecastRun.RunAsync(template, _request.Jobs, interrupt),
                 Method.Check => new(await CheckAsync(template, interrupt)),
                 Method.Rules or Method.Fuzz => await SweepAsync(template, interrupt),
@@ -170,7 +170,8 @@ public sealed class MethodRun
         var result = report.Result.WithEvidence(seen => seen with { NeedsRoot = NeedsRoot(seen) });
         var hasFiles = Case.IsSweep || result.Occurrences.Any();
         result = ForBuild(Case, result with { Directory = hasFiles ? "." : result.Directory }, _request.Build);
-        AtomicFile.Write(ReportPath(_files), JsonSerializer.Serialize(report with { Result = result, Files = [.. _readFiles] }, RunJson.Line));
+        report = report with { Result = result, Files = [.. _readFiles] };
+        AtomicFile.Write(ReportPath(_files), JsonSerializer.Serialize(report, RunJson.Line));
     }
 
     private void NoteFiles(string cluster, bool isOnBaseline)

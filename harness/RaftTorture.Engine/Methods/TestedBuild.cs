@@ -8,7 +8,7 @@ using RaftTorture.Worlds.Lockstep;
 namespace RaftTorture.Engine.Methods;
 
 /// <summary>A build of a system: the files that its nodes execute, map or read outside their data, its images, and its settings.</summary>
-/// <remarks>Its fingerprint has the files of the start. A <em>late</em> file, such as a module that loads on first use, is added when seen.</remarks>
+/// <remarks>Its fingerprint has the files of the start. Others are <em>late</em>, such as a module that loads on first use.</remarks>
 public sealed partial class TestedBuild
 {
     /// <summary>Stands for the build of results during which a file has changed.</summary>
@@ -59,7 +59,8 @@ public sealed partial class TestedBuild
     /// <summary>Forgets that a finding has occurred on the plan's build if one of the late files of that time has changed since.</summary>
     public static CampaignPlan WithoutOutdatedFailures(CampaignPlan plan)
     {
-        var outdated = (plan.Known ?? []).Where(known => known.FailedWith?.Any(e => Installation.HashOf(e.Key) != e.Value) is true).ToList();
+        var outdated = (plan.Known ?? [])
+            .Where(known => known.FailedWith?.Any(file => Installation.HashOf(file.Key) != file.Value) is true).ToList();
         return outdated is [] ? plan : plan with
         {
             Known = [.. plan.Known!.Select(known => outdated.Contains(known) ? known with { FailedOn = null } : known)],
@@ -71,7 +72,7 @@ public sealed partial class TestedBuild
     /// <summary>Lets the tracers of this process log the files that their nodes read, for <see cref="TakeLog"/>.</summary>
     internal static void LogFiles() => Environment.SetEnvironmentVariable(SteppedNode.FileLogVariable, LogName);
 
-    /// <summary>Reads and deletes the log of a cluster. It keeps the files that belong to a build, and not to the machine or the cluster.</summary>
+    /// <summary>Deletes the log of a cluster, and returns its files that belong to neither the machine nor the cluster.</summary>
     /// <param name="directory">That of the cluster, which has the nodes' data and configuration.</param>
     /// <param name="began">A file that was written since is one that the nodes write.</param>
     internal static List<string> TakeLog(string directory, DateTime began)

@@ -90,7 +90,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         }
     }
 
-    /// <summary>These tests are long. So one runs beside the other tests of the suite, unless starts are costly, and the rest follow.</summary>
+    /// <summary>These tests are long, so one runs beside the other activities unless starts are costly. The rest follow.</summary>
     private Episode? ChooseTestOfScale(EpisodeSlot slot)
     {
         var runsBeside = !slot.HasCostlyStarts && slot.Running.Count > 0 && !slot.Running.Any(each => each.Activity.TestsScale);

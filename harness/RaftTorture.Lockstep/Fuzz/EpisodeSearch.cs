@@ -163,7 +163,7 @@ internal sealed class EpisodeSearch
 
     private Episode? Search(EpisodeSlot slot) => HasTime() ? _order.Search(slot) : null;
 
-    /// <summary>Counts steps that another trial is counting too, because a job without work would wait until that trial has ended.</summary>
+    /// <summary>Counts steps that another trial is counting too, because a job without work waits until a trial ends.</summary>
     private Episode? CountAgain() =>
         Tallies.FirstOrDefault(each => each is { IsOwed: true, Steps.IsEmpty: true, Activity.TestsScale: false } && HasTime()) is { } tally
             ? tally.WithRoles(tally.CreateCounting())

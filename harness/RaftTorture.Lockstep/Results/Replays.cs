@@ -4,7 +4,7 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>The one rule for triage: whether a failure is a regression, open or unconfirmed, and on which build to replay it next.</summary>
+/// <summary>Decides whether a failure is a regression, an open bug or unconfirmed, and on which build to replay it next.</summary>
 /// <remarks>
 /// The test is replayed in pairs, on the baseline first. One failure there makes it an open bug. It is a regression once it has failed here
 /// eight times, or six times of six, and never there. If both builds are equal, each failure falls on this build with a chance of at most
@@ -43,7 +43,8 @@ public sealed class Replays(IReadOnlyList<TestResult> earlier, IReadOnlyList<Tes
 
     /// <summary>Whether a finding has occurred on the tested build, now or earlier. No number of passes shows a fix then.</summary>
     public bool HasFailed(Reproducer known) => (build is not null && known.FailedOn == build)
-        || AllFailures.Any(result => result.Build == build && (result.Failure!.Id == known.Id || IsFailureOf(result, known.Test, known.Id)));
+        || AllFailures.Where(result => result.Build == build)
+            .Any(result => result.Failure!.Id == known.Id || IsFailureOf(result, known.Test, known.Id));
 
     /// <summary>Whether the baseline has failed any test with the symptom of an id, in this validation or an earlier one.</summary>
     public bool BaselineHasSymptom(string id) =>
