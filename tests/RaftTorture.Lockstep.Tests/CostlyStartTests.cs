@@ -123,12 +123,12 @@ internal sealed class CostlyStartTests
         return (search, plans);
     }
 
-    /// <summary>Plans 40 episodes in which every fault takes effect, and the slow ones take five times as long as the rest.</summary>
+    /// <summary>Plans 150 episodes in which every fault takes effect, and the slow ones take five times as long as the rest.</summary>
     private static double ShareOf(Func<Episode, bool> isSlow, MemorySystem system, params string[] activities)
     {
         var (search, spent) = (new EpisodeSearch(Activity.Select([.. activities]), seed: 1), new List<(bool IsSlow, long Ns)>());
         var c = new Conductor(new MemoryCluster(system, 3, seed: 1), Three, system.Measure());
-        while (spent.Count < 40 && search.Next() is { } batch)
+        while (spent.Count < 150 && search.Next() is { } batch)
         {
             for (var episode = batch.Episodes[0]; episode is not null;)
             {

@@ -162,7 +162,7 @@ internal sealed class SweepLedgerTests
     }
 
     [Test]
-    public void An_activity_whose_setup_often_fails_is_retried_while_there_is_time()
+    public void An_activity_whose_setup_keeps_failing_is_attempted_twelve_times()
     {
         var attempts = 0;
         var activity = Activity.All.Single(each => each.Id == "catch-up/behind");
@@ -171,7 +171,7 @@ internal sealed class SweepLedgerTests
         while (search.Next() is { } batch)
             search.Add(batch, [new(batch.Episodes.Single(), $"attempt {++attempts} was not built")], failed: null, isCutShort: false);
 
-        Assert.That(attempts, Is.EqualTo(30));
+        Assert.That(attempts, Is.EqualTo(12));
     }
 
     [Test]
