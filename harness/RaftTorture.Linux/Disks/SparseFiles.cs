@@ -66,8 +66,10 @@ internal static class SparseFiles
         RandomAccess.SetLength(handle, file.Length);
         if (!OperatingSystem.IsLinux() || file.Length < BlockBytes)
             return;
+
+        // The last hole reaches past the end of the file, because the kernel only zeroes a block that a hole covers in part.
         var end = 0L;
-        foreach (var (offset, block) in BlocksWithData(handle).Append((file.Length, default)))
+        foreach (var (offset, block) in BlocksWithData(handle).Append((file.Length + BlockBytes, default)))
         {
             if (offset > end)
                 SystemCalls.PunchHole(handle, end, offset - end);
