@@ -76,6 +76,14 @@ public class OperationTests : SweepFixture
     }
 
     [Test]
+    public Task A_crash_in_the_shutdown_is_a_finding_behind_a_start_script_too()
+    {
+        var system = TinyRaft(AtSigterm("time.sleep(0.2), __import__('ctypes').string_at(0)"));
+        Edit(system, "command: [", "command: [sh, -c, 'ulimit -c 0; \"$@\"; exit', sh, ");
+        return AssertAsync(system, "graceful-restart", "processes");
+    }
+
+    [Test]
     public async Task A_node_gets_a_stop_signal_that_the_harness_ignores()
     {
         var system = With(TinyRaft(), "operations: {stop-signal: SIGINT}\nfail-on: [slow-shutdown]");

@@ -4,6 +4,7 @@ using Docker.DotNet.Models;
 using RaftTorture.Docker.Disks;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Processes;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Worlds.Nodes;
 
@@ -21,9 +22,6 @@ internal sealed class ContainerProcess : INodeProcess
     /// </summary>
     private const int NoPid = int.MaxValue;
 
-    /// <summary>The exit code if the container was removed or the engine is gone. It does not count as a crash.</summary>
-    private const int UnknownCode = -1;
-
     private static readonly TimeSpan LastOutputTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan MaxEngineOutage = TimeSpan.FromSeconds(30);
@@ -31,6 +29,7 @@ internal sealed class ContainerProcess : INodeProcess
     private readonly ContainerEngine _engine;
     private readonly NodeLog _log;
     private readonly MultiplexedStream? _output;
+    private volatile IKernel? _shutdownKernel;
 
     /// <param name="container">The id of the started container.</param>
     /// <param name="pid">Its main process on the engine's machine; 0 if that has exited.</param>
@@ -93,11 +92,14 @@ internal sealed class ContainerProcess : INodeProcess
     public async Task FindServerAsync(IKernel kernel, int port, CancellationToken cancellation) =>
         ServerPid = await kernel.AskAsync(new FindServer(Pid, port), cancellation);
 
+    public void AwaitDescendants(IKernel kernel) => _shutdownKernel = kernel;
+
     private async Task<int> EndAsync(CancellationToken forgotten)
     {
         using var stopReading = CancellationTokenSource.CreateLinkedTokenSource(forgotten);
         var listening = ListenAsync(stopReading.Token);
         var code = await WaitAsync(forgotten);
+        code = await _shutdownKernel.EndShutdownAsync(Pid, code);
         stopReading.CancelAfter(LastOutputTimeout);
         await listening;
         _log.Write($"-- container {Container[..12]} ended with code {code}{(RanOutOfMemory == true ? ", out of memory" : "")}");
@@ -138,7 +140,7 @@ internal sealed class ContainerProcess : INodeProcess
             }
             catch (DockerContainerNotFoundException)
             {
-                return UnknownCode;
+                return NodeExit.UnknownCode;
             }
             catch (EngineException) when (_engine.Watchdog.Lost.IsCancellationRequested)
             {
@@ -155,7 +157,7 @@ internal sealed class ContainerProcess : INodeProcess
             }
         }
 
-        return UnknownCode;
+        return NodeExit.UnknownCode;
     }
 
     /// <summary>

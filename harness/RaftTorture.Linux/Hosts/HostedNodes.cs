@@ -32,13 +32,6 @@ internal sealed record StartNode(ImmutableArray<string> Command, ImmutableSorted
     }
 }
 
-/// <summary>Makes a started node count as running until its descendants have exited too, or were killed after the timeout.</summary>
-internal sealed record BeginShutdown(int Pid, TimeSpan Timeout) : KernelCommand
-{
-    protected override void Perform(KernelServices services) =>
-        services.Get<HostedNodes>().BeginShutdown(Pid, Timeout);
-}
-
 /// <summary>Waits until a started node has written something, or has exited.</summary>
 internal sealed record ReadNode(int Pid) : KernelRequest<NodeOutput>
 {
@@ -64,8 +57,6 @@ internal sealed class HostedNodes : IAsyncDisposable
     private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<int, (Process Process, ProcessIdentity? Identity, Channel<string> Lines)> _nodes = [];
-    private readonly ConcurrentDictionary<int, Task> _shutdowns = [];
-    private readonly CancellationTokenSource _disposed = new();
 
     /// <exception cref="KernelException">It cannot be started.</exception>
     public int Start(ProcessStartInfo start, bool hasEmptyInput)
@@ -79,9 +70,6 @@ internal sealed class HostedNodes : IAsyncDisposable
         return process.Id;
     }
 
-    public void BeginShutdown(int pid, TimeSpan timeout) =>
-        _shutdowns[pid] = ShutdownWatch.EndDescendantsAsync(pid, timeout, _disposed.Token);
-
     public async Task<NodeOutput> ReadAsync(int pid, CancellationToken cancellation)
     {
         var (process, _, lines) = _nodes[pid];
@@ -94,8 +82,6 @@ internal sealed class HostedNodes : IAsyncDisposable
         }
 
         await process.WaitForExitAsync(cancellation);
-        await _shutdowns.GetValueOrDefault(pid, Task.CompletedTask).WaitAsync(cancellation);
-        _shutdowns.TryRemove(pid, out _);
         _nodes.TryRemove(pid, out _);
         using (process)
             return new NodeOutput([], process.ExitCode);
@@ -103,14 +89,12 @@ internal sealed class HostedNodes : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _disposed.CancelAsync();
         var running = _nodes.Values.Where(node => node.Identity is { IsAlive: true }).Select(node => node.Process).ToArray();
         foreach (var process in running)
             Signal.Kill.SendTo(Signals.GroupOf(process.Id));
-        await Task.WhenAll(running.Select(process => process.WaitForExitAsync()).Concat(_shutdowns.Values))
+        await Task.WhenAll(running.Select(process => process.WaitForExitAsync()))
             .WaitAsync(EndTimeout)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _disposed.Dispose();
     }
 
     private static async Task CopyAsync(StreamReader from, ChannelWriter<string> to)

@@ -254,9 +254,23 @@ internal static class OtherProcess
     /// <inheritdoc cref="TakeDescriptor"/>
     public static nint CopyDescriptor(int pid, int descriptor)
     {
-        using var process = new SafeFileHandle(Checked(SystemCall(OpenProcess, pid, 0, 0), $"open process {pid}"), ownsHandle: true);
+        using var process = Open(pid) ?? throw SystemCalls.Failure($"open process {pid}");
         var copy = SystemCall(GetDescriptor, process.DangerousGetHandle(), descriptor, 0);
         return Checked(copy, $"take descriptor {descriptor} of process {pid}");
+    }
+
+    /// <summary>Opens a process on any processor (pidfd_open(2)). Returns null if that fails.</summary>
+    public static SafeFileHandle? Open(int pid) => SystemCall(OpenProcess, pid, 0, 0) is >= 0 and var file ? new(file, true) : null;
+
+    /// <summary>The status that the parent of a process got from wait(2); null until then, and before Linux 6.15.</summary>
+    public static int? ReadExitStatus(SafeFileHandle? process)
+    {
+        const uint getInfo = 0xc040ff0b;
+        const int infoBytes = 64, exitBit = 8, exitOffset = 60;
+        var info = new byte[infoBytes];
+        info[0] = exitBit;
+        var isKnown = process is not null && SystemCalls.Control(process, getInfo, info) == 0 && (info[0] & exitBit) != 0;
+        return isKnown ? BitConverter.ToInt32(info, exitOffset) : null;
     }
 
     private static nint Checked(nint descriptor, string verb) => descriptor >= 0 ? descriptor : throw SystemCalls.Failure(verb);

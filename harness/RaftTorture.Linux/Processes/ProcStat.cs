@@ -12,6 +12,9 @@ internal sealed record ProcStat(char State, int Parent, string StartTicks, doubl
     /// <summary>The index of the start time among the fields after the name. It is field 22 in proc(5), and the name is field 2.</summary>
     private const int StartField = 22 - 3;
 
+    /// <summary>For a zombie: the status that its parent will get from wait(2). It is field 52.</summary>
+    public int ExitStatus { get; init; }
+
     public bool IsStopped => State == 'T';
 
     public bool IsDead => State is 'Z' or 'X';
@@ -31,6 +34,9 @@ internal sealed record ProcStat(char State, int Parent, string StartTicks, doubl
         // The name is in parentheses and may contain any character. The fields after the last parenthesis are regular.
         var fields = line[(line.LastIndexOf(')') + 2)..].Split(' ');
         var ticks = fields[(14 - 3)..(18 - 3)].Sum(field => long.Parse(field, CultureInfo.InvariantCulture));
-        return new ProcStat(fields[0][0], int.Parse(fields[1], CultureInfo.InvariantCulture), fields[StartField], ticks / 100.0);
+        return new ProcStat(fields[0][0], int.Parse(fields[1], CultureInfo.InvariantCulture), fields[StartField], ticks / 100.0)
+        {
+            ExitStatus = int.Parse(fields[52 - 3], CultureInfo.InvariantCulture),
+        };
     }
 }

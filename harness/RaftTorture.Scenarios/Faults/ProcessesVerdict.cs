@@ -61,6 +61,9 @@ public static class ProcessesVerdict
 /// <param name="Sentence">What happened, with the end of its log.</param>
 public sealed record NodeExit(string Node, int Code, string Sentence)
 {
+    /// <summary>The code of a process whose end nobody has seen, as when its host is gone. It does not count as a crash.</summary>
+    internal const int UnknownCode = -1;
+
     private const int FirstSignal = 128 + 1, LastSignal = 128 + 31;
 
     /// <summary>SIGHUP of a closed terminal, SIGINT of Ctrl-C, and STATUS_CONTROL_C_EXIT of Windows.</summary>
@@ -69,7 +72,7 @@ public sealed record NodeExit(string Node, int Code, string Sentence)
     /// <summary>
     /// An unknown code, a clean exit, and the signals by which users and systems end processes: SIGHUP, SIGINT, SIGKILL and SIGTERM.
     /// </summary>
-    private static readonly ImmutableArray<int> CodesFromOutside = [-1, 0, .. CodesFromTerminal, 128 + 9, 128 + 15];
+    private static readonly ImmutableArray<int> CodesFromOutside = [UnknownCode, 0, .. CodesFromTerminal, 128 + 9, 128 + 15];
 
     /// <summary>When it exited, on the machine's monotonic clock; 0 if unknown.</summary>
     public long ClockNs { get; init; }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Worlds.Nodes;
 
@@ -68,7 +69,8 @@ internal sealed class ShutdownInjector(IKernel kernel, OperationSettings setting
         var (signal, seconds) = (Signals.Parse(stop.StopSignal), stop.StopTimeoutSeconds);
         var (start, name) = (Stopwatch.GetTimestamp(), $"{node.Id} (pid {process.Pid})");
         var timeout = Task.Delay(TimeSpan.FromSeconds(seconds), cancellation);
-        await process.BeginShutdownAsync(TimeSpan.FromSeconds(seconds) + KillDelay, cancellation);
+        await kernel.For(node.Id).AskAsync(new BeginShutdown(process.Pid, TimeSpan.FromSeconds(seconds) + KillDelay), cancellation);
+        process.AwaitDescendants(kernel.For(node.Id));
         await node.SendAsync(signal, cancellation);
         signalled.SetResult();
         await Task.WhenAny(process.Ended, timeout);
@@ -76,6 +78,8 @@ internal sealed class ShutdownInjector(IKernel kernel, OperationSettings setting
         var (isLate, tookMs) = (timeout.IsCompleted, Stopwatch.GetElapsedTime(start).TotalMilliseconds);
         if (await KillInjector.KillAsync([node], cancellation) is { Confirmed: false } survived)
             return survived;
+        if (!isLate && await process.Ended == NodeExit.UnknownCode)
+            return new(false, $"the server of {name} was not seen to finish after {signal.Name}: end its start script with `exec`");
         return isLate
             ? new(true, $"{name} was killed {seconds} s after {signal.Name}") { Killed = [(node.Id, $"{seconds} s of {signal.Name}")] }
             : new(true, $"{name} exited with code {await process.Ended}, {tookMs:0} ms after {signal.Name}");

@@ -77,9 +77,10 @@ internal interface INodeProcess
     /// <summary>Whether it runs, and has not been ready yet.</summary>
     bool IsStarting => IsAlive && !HasServed && !IsPaused;
 
-    /// <summary>Called before the stop signal is sent. Until the timeout, a server may outlive the script that started it.</summary>
-    /// <remarks>A container needs nothing, because it ends with its first process.</remarks>
-    Task BeginShutdownAsync(TimeSpan timeout, CancellationToken cancellation) => Task.CompletedTask;
+    /// <summary>Makes <see cref="Ended"/> wait for <see cref="EndShutdown"/>, after this kernel got <see cref="BeginShutdown"/>.</summary>
+    void AwaitDescendants(IKernel kernel)
+    {
+    }
 
     /// <summary>The path of its network namespace on its machine, as <c>nsenter --net=</c> takes it.</summary>
     string NetworkNamespace => "/proc/self/ns/net";

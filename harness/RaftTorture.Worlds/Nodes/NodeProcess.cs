@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using RaftTorture.Linux;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running;
 using RaftTorture.Scenarios.Faults;
@@ -12,7 +13,7 @@ internal sealed class NodeProcess : INodeProcess
     private static readonly TimeSpan LastOutputTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly Process _process;
-    private volatile Task _descendantsEnded = Task.CompletedTask;
+    private volatile IKernel? _shutdownKernel;
 
     /// <param name="process">A started process with all three standard streams redirected.</param>
     /// <param name="listenAsync">Reads its standard output instead of the log; null to log it.</param>
@@ -58,11 +59,7 @@ internal sealed class NodeProcess : INodeProcess
 
     public ProcessorTime ReadProcessorTime() => OperatingSystem.IsLinux() ? ProcessorTime.Read(Pid) : default;
 
-    public Task BeginShutdownAsync(TimeSpan timeout, CancellationToken cancellation)
-    {
-        _descendantsEnded = ShutdownWatch.EndDescendantsAsync(Pid, timeout, cancellation);
-        return Task.CompletedTask;
-    }
+    public void AwaitDescendants(IKernel kernel) => _shutdownKernel = kernel;
 
     /// <summary>Awaits a step of the launch. If that fails, the process is killed, because the caller never gets its handle.</summary>
     public async Task KillIfFailsAsync(Task step)
@@ -82,8 +79,7 @@ internal sealed class NodeProcess : INodeProcess
     {
         var output = Task.WhenAll(listenAsync(_process.StandardOutput), log.CopyAsync(_process.StandardError));
         await _process.WaitForExitAsync();
-        var code = _process.ExitCode;
-        await _descendantsEnded;
+        var code = await _shutdownKernel.EndShutdownAsync(Pid, _process.ExitCode);
 
         // A child that outlives a failed node keeps its output open, and would hide its exit. So its group is killed, as in a container.
         if (code != 0 && !OperatingSystem.IsWindows() && !await output.EndsWithinAsync(LastOutputTimeout))

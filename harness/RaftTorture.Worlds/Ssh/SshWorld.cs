@@ -4,6 +4,7 @@ using System.IO.Compression;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Hosts;
+using RaftTorture.Linux.Processes;
 using RaftTorture.Linux.Memory;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
@@ -169,9 +170,6 @@ internal sealed class SshWorld(SshCluster cluster, ClusterSetup setup) : IWorld
 /// <summary>One run of a node on a host. Its output arrives while it runs, so it is not lost with the host.</summary>
 internal sealed class HostProcess : INodeProcess
 {
-    /// <summary>The exit code if the host has disappeared. It does not count as a crash.</summary>
-    private const int UnknownCode = -1;
-
     public HostProcess(SshHost host, int pid, string dataPath, NodeLog log)
     {
         (Host, Pid, DataPath) = (host, pid, dataPath);
@@ -200,9 +198,6 @@ internal sealed class HostProcess : INodeProcess
 
     public bool IsPaused { get; set; }
 
-    public Task BeginShutdownAsync(TimeSpan timeout, CancellationToken cancellation) =>
-        Host.AskAsync(new BeginShutdown(Pid, timeout), cancellation);
-
     private async Task<int> FollowAsync(NodeLog log)
     {
         try
@@ -214,6 +209,7 @@ internal sealed class HostProcess : INodeProcess
                     log.Write(line);
                 if (output.Code is not { } code)
                     continue;
+                code = await Host.EndShutdownAsync(Pid, code);
                 log.Write($"{NodeLog.EndOf}{Pid} ended with code {code}");
                 return code;
             }
@@ -221,7 +217,7 @@ internal sealed class HostProcess : INodeProcess
         catch (Exception gone) when (gone is KernelException or OperationCanceledException)
         {
             log.Write($"{NodeLog.EndOf}{Pid} can no longer be monitored: {gone.Message}");
-            return UnknownCode;
+            return NodeExit.UnknownCode;
         }
     }
 }

@@ -108,7 +108,8 @@ public sealed class SshTests
         await host.AskAsync(new BeginShutdown(read.Pid, TimeSpan.FromSeconds(seconds)), CancellationToken.None);
         await host.AskAsync(new SendSignal(read.Pid, Signal.Terminate), CancellationToken.None);
 
-        Assert.That((await host.AskAsync(read, CancellationToken.None)).Code, Is.EqualTo(128 + 15));
+        var code = (await host.AskAsync(read, CancellationToken.None)).Code!.Value;
+        Assert.That(await host.EndShutdownAsync(read.Pid, code), Is.EqualTo(128 + 15));
         var isDone = File.Exists(Path.Combine(folder.Path, "done"));
         Assert.That(() => ProcessReading.Of(serverPid).IsAlive, Is.False.After((int)Hang.Limit.TotalMilliseconds, 20));
         return isDone;
