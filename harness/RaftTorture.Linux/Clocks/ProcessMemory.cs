@@ -1,13 +1,18 @@
+using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 using RaftTorture.Linux.Disks;
+using RaftTorture.Linux.Processes;
+using RaftTorture.Linux.Programs;
 
 namespace RaftTorture.Linux.Clocks;
 
 /// <summary>The memory of another process, through <c>/proc/PID/mem</c>. Writes also reach pages that are read-only for the process itself.</summary>
 internal sealed class ProcessMemory : IDisposable
 {
+    private static readonly EmbeddedProgram Writer = new("Clocks.writer.x86-64");
+
     private readonly int _pid;
     private readonly SafeFileHandle _file;
 
@@ -31,11 +36,29 @@ internal sealed class ProcessMemory : IDisposable
     /// </remarks>
     public void Write(long address, byte[] bytes)
     {
-        var written = Try("written", () => SystemCalls.WriteAt(_file, bytes, bytes.Length, address) is >= 0 and var count
-            ? count
-            : throw new IOException(Marshal.GetLastPInvokeErrorMessage()));
-        if (written != bytes.Length)
+        var written = SystemCalls.WriteAt(_file, bytes, bytes.Length, address);
+        if (written < 0)
+            WriteAsTracer(address, bytes);
+        else if (written != bytes.Length)
             throw new KernelException($"only {written} of {bytes.Length} bytes of process {_pid} could be written");
+    }
+
+    /// <summary>Writes through <c>writer.c</c>, because from Linux 7.1 only the tracer of a process may write its read-only pages.</summary>
+    public void WriteAsTracer(long address, byte[] bytes)
+    {
+        var wasStopped = ProcStat.Read(_pid) is { IsStopped: true };
+        string[] arguments = [$"{_pid:x}", $"{address:x}", Convert.ToHexStringLower(bytes)];
+        var error = Process.Run(new ProcessStartInfo(Writer.Path, arguments) { StandardInputHandle = _file }).ExitCode;
+        if (error != 0)
+        {
+            throw new KernelException(
+                $"the memory of process {_pid} cannot be written: {Marshal.GetPInvokeErrorMessage(error)} "
+                + "(it exited, has another tracer, or the kernel forbids it with PROC_MEM_NO_FORCE or kernel.yama.ptrace_scope)");
+        }
+
+        // A paused process wakes for a moment when its tracer leaves. The next change would take it for running, and resume it.
+        if (wasStopped)
+            SpinWait.SpinUntil(() => ProcStat.Read(_pid) is not { State: 'R' or 't' }, TimeSpan.FromSeconds(1));
     }
 
     /// <summary>The address and size of its vDSO.</summary>
@@ -67,10 +90,7 @@ internal sealed class ProcessMemory : IDisposable
         }
         catch (IOException refused)
         {
-            throw new KernelException(
-                $"the memory of process {_pid} cannot be {what}: {refused.Message} "
-                + "(it exited, or the kernel forbids it with PROC_MEM_NO_FORCE)",
-                refused);
+            throw new KernelException($"the memory of process {_pid} cannot be {what}: {refused.Message}", refused);
         }
     }
 }

@@ -179,6 +179,19 @@ public sealed class SkewTests
     }
 
     [Test]
+    public async Task A_tracer_writes_a_read_only_page_and_leaves_the_process_as_it_was([Values] bool isPaused)
+    {
+        using var memory = new ProcessMemory(_process.Pid);
+        var (address, bytes) = memory.FindVdso();
+        using var stopped = isPaused ? await StoppedProcess.OfAsync(_process.Pid, default) : null;
+
+        memory.WriteAsTracer(address + bytes - 2, [0xab, 0x07]);
+
+        Assert.That(memory.Read(address + bytes - 2, 2), Is.EqualTo(new byte[] { 0xab, 0x07 }));
+        Assert.That(ProcStat.Read(_process.Pid)!.State, isPaused ? Is.EqualTo('T') : Is.AnyOf('R', 'S', 'D'));
+    }
+
+    [Test]
     public void A_write_that_the_kernel_refuses_is_reported()
     {
         using var memory = new ProcessMemory(_process.Pid);
