@@ -1,7 +1,10 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
 using RaftTorture.Linux.Firewall;
 using RaftTorture.Linux.LinkProbes;
+using RaftTorture.Linux.Namespaces;
 using RaftTorture.Linux.Programs;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.TestKit;
@@ -68,7 +71,21 @@ public sealed class FirewallTests
         await CutAsync(network, Cuts.None with { Resets = [Pair(network, "n1", "n2")] });
         Assert.That(await ConnectAsync(network, "n1", "n2"), Is.EqualTo(ConnectionOutcome.Refused));
         Assert.That(await SilentAsync(network), Is.EqualTo(new Link[] { new("n1", "n2") }));
-        Assert.That((await network.Kernel.AskAsync(new ReadFirewall(), default)).ResetPackets, Is.Positive);
+    }
+
+    [Test]
+    public async Task Only_the_packets_of_nodes_count_as_stopped([Values] bool resets)
+    {
+        await using var network = await BridgeNetwork.MakeAsync(2);
+        var pair = Pair(network, "n1", "n2");
+        await CutAsync(network, resets ? Cuts.None with { Resets = [pair] } : Cuts.None with { Packets = [pair] });
+        await SilentAsync(network);
+        await ConnectAsync(network, "n1", "n2");
+        using var node = NamespaceThread.Do(network.Nodes[0].Namespace, () => new UdpClient());
+
+        node.Send([1], new IPEndPoint(IPAddress.Parse(pair.Target), Port));
+
+        Assert.That((await CutAsync(network, Cuts.None)).StoppedPackets, Is.EqualTo(1));
     }
 
     [Test]

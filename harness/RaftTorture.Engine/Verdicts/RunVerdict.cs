@@ -68,6 +68,7 @@ internal static class RunVerdict
                 : new StatsChecker { MinOkPercent = plan.MinOk ?? StatsChecker.DefaultMinOkPercent }.Check(history, limits),
             plan.Availability == 0 || lost is not null ? null : AvailabilityVerdict.Of(plan.Availability, history),
             schedule.Judge(evidence.Receipts),
+            PartitionVerdict.Check(plan.Nodes, evidence.Receipts, directory.ReadStatuses(), history, checks ?? new()),
             OperationVerdict.CheckShutdowns(evidence.Receipts, checks ?? new()),
             .. witnessed.Select(part =>
                 RepeatedError.AddTo(part, plan.Nodes, NodeLogs.Read(directory, plan.Nodes, checks?.ClockStartNs ?? 0))),

@@ -68,8 +68,8 @@ internal readonly record struct AddressPair(string Source, string Target)
 /// <summary>The state of the firewall as the kernel reports it.</summary>
 /// <param name="Elements">Pairs of addresses in all sets.</param>
 /// <param name="DroppedPackets">Packets dropped since the firewall was created.</param>
-/// <param name="ResetPackets">Packets answered by a TCP reset.</param>
-internal sealed record FirewallState(int Elements, long DroppedPackets, long ResetPackets)
+/// <param name="StoppedPackets">Packets other than probes that were dropped or reset since then.</param>
+internal sealed record FirewallState(int Elements, long DroppedPackets, long StoppedPackets)
 {
     /// <summary>How long the change took, milliseconds; 0 if the state was only read.</summary>
     public double TookMs { get; init; }
@@ -82,7 +82,7 @@ internal sealed record FirewallState(int Elements, long DroppedPackets, long Res
         return new FirewallState(
             entries.Sum(entry => entry?["set"]?["elem"]?.AsArray().Count ?? 0),
             Count(FirewallText.PacketsRule) + Count(FirewallText.RequestsRule),
-            Count(FirewallText.ResetsRule));
+            Count(FirewallText.NodesRule));
 
         long Count(string rule) => entries.Select(entry => entry?["rule"]).Where(found => (string?)found?["comment"] == rule).Sum(PacketsOf);
     }

@@ -13,7 +13,10 @@ internal static class FirewallText
 {
     public const string PacketsRule = "packets";
     public const string RequestsRule = "requests";
-    public const string ResetsRule = "resets";
+    public const string NodesRule = "nodes";
+
+    /// <summary>The code point that probes carry, so that the packets of the nodes can be counted. It is one for local use.</summary>
+    public const int ProbeDscp = 7;
 
     private const string Pair = "type ipv4_addr . ipv4_addr;";
 
@@ -42,6 +45,9 @@ internal static class FirewallText
             $"add set {drops} cut_copies {{ {Pair} }}",
             $"add chain {drops} judge",
             .. Spare(drops, host),
+            CountNodePackets(drops, "ip saddr . ip daddr @cut"),
+            CountNodePackets(drops, "ip saddr . ip daddr @cut_copies"),
+            CountNodePackets(drops, "ip saddr . ip daddr . tcp dport @cut_requests"),
             $"add rule {drops} judge ip saddr . ip daddr @cut counter drop comment \"{PacketsRule}\"",
             $"add rule {drops} judge ip saddr . ip daddr . tcp dport @cut_requests counter drop comment \"{RequestsRule}\"",
             .. hooks,
@@ -60,8 +66,8 @@ internal static class FirewallText
         $"add chain ip {table} judge {{ type filter hook {(host is null ? "forward" : "input")} priority {BeforeQueue}; policy accept; }}",
         .. Spare($"ip {table}", host),
         .. host is null ? [] : (string[])[$"add rule ip {table} judge tcp flags & rst == rst accept"],
-        $"add rule ip {table} judge ip saddr . ip daddr @cut_resets meta l4proto tcp counter reject with tcp reset comment \"{ResetsRule}\"",
-        $"add rule ip {table} judge ip saddr . ip daddr @cut_resets counter drop",
+        $"add rule ip {table} judge ip saddr . ip daddr @cut_resets meta l4proto tcp reject with tcp reset",
+        $"add rule ip {table} judge ip saddr . ip daddr @cut_resets drop",
     ]);
 
     /// <summary>Replaces all blocked links.</summary>
@@ -85,11 +91,14 @@ internal static class FirewallText
         $"list set {DropFamily(host)} {table} cut_requests",
         $"list set {DropFamily(host)} {table} cut_copies",
         $"list chain {DropFamily(host)} {table} judge",
-        .. hasResets ? [$"list set ip {table} cut_resets", $"list chain ip {table} judge"] : Array.Empty<string>(),
+        .. hasResets ? [$"list set ip {table} cut_resets"] : Array.Empty<string>(),
     ];
 
     /// <summary>Lists all sets of a family. This works even if there are none.</summary>
     public static string ListSets(string family) => $"list sets {family}";
+
+    private static string CountNodePackets(string table, string match) =>
+        $"add rule {table} judge {match} ip dscp != {ProbeDscp} counter comment \"{NodesRule}\"";
 
     private static string Hook(string table, string chain, string hook) =>
         $"add chain {table} {chain} {{ type filter hook {hook} priority {BeforeQueue}; policy accept; }}; "

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
+using RaftTorture.Linux.Firewall;
 using RaftTorture.Linux.Namespaces;
 
 namespace RaftTorture.Linux.LinkProbes;
@@ -109,6 +110,7 @@ internal sealed class NodeNetworks : IAsyncDisposable
     {
         var socket = NamespaceThread.Do(path, () => new Socket(AddressFamily.InterNetwork, type, ProtocolType.Unspecified));
         _sockets.Add(socket);
+        socket.SetSocketOption(SocketOptionLevel.IP, SocketOptionName.TypeOfService, FirewallText.ProbeDscp << 2);
         socket.Bind(new IPEndPoint(address, 0));
         return socket;
     }

@@ -60,6 +60,10 @@ public sealed record Receipt(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? StopLimits { get; init; }
 
+    /// <summary>For the heal of a partition: how many packets of the nodes all partitions have stopped so far; null if unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? StoppedPackets { get; init; }
+
     /// <summary>Whether it has emptied the disk of a node that stays a member.</summary>
     internal bool IsWipe() => this is { Kind: FaultKind.Kill, F: Fault.Wipe.Name };
 

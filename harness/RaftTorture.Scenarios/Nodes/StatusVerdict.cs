@@ -151,6 +151,9 @@ public static class StatusVerdict
         return leaders;
     }
 
+    /// <summary>Whether the node of a span has acknowledged a write that began and ended within the span.</summary>
+    internal static bool HasWrite(StatusSpan span, IReadOnlyList<HistoryEvent> history) => HasWrite(span, AcknowledgedWrites(history));
+
     private static bool HasWrite(StatusSpan span, List<Write> writes)
     {
         var first = writes.BinarySearch(new("", 0, span.FirstNs), Comparer<Write>.Create((a, b) => a.EndNs.CompareTo(b.EndNs)));

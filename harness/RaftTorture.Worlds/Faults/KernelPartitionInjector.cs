@@ -64,6 +64,7 @@ internal sealed class KernelPartitionInjector(KernelNetwork network) : IInjector
             + (woken is { WasNeeded: true } ? $"; {woken.Count} endpoints of silent connections were closed" : ""))
         {
             TookMs = tookMs,
+            StoppedPackets = state.StoppedPackets,
         };
     }
 

@@ -210,7 +210,7 @@ internal sealed class SshCluster : IKernel
 
     /// <summary>Combines the firewall states. Every host has all cuts, but counts only the packets that were addressed to it.</summary>
     private static FirewallState Join(FirewallState[] states) =>
-        new(states.Min(each => each.Elements), states.Sum(each => each.DroppedPackets), states.Sum(each => each.ResetPackets))
+        new(states.Min(each => each.Elements), states.Sum(each => each.DroppedPackets), states.Sum(each => each.StoppedPackets))
         {
             TookMs = states.Max(each => each.TookMs),
         };
