@@ -185,11 +185,12 @@ internal sealed class WorldNode : INode, IDisposable
     }
 
     /// <summary>Finds the files that the node has written lately; null if it is down, or if they cannot be read.</summary>
-    public async Task<WrittenFiles?> FindWrittenFilesAsync(TimeSpan within, bool isTraced, CancellationToken cancellation)
+    /// <param name="callLog">Null unless the node runs under the tracer.</param>
+    public async Task<WrittenFiles?> FindWrittenFilesAsync(TimeSpan within, string? callLog, CancellationToken cancellation)
     {
         if (Process is not { IsAlive: true } process)
             return null;
-        var request = new FindWrittenFiles(process.Pid, process.DataPath, RunDirectory.TraceName, within) { IsTracer = isTraced };
+        var request = new FindWrittenFiles(process.Pid, process.DataPath, RunDirectory.TraceName, within) { CallLog = callLog };
         return await _kernel.TryAskAsync(request, cancellation);
     }
 

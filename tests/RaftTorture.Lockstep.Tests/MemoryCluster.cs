@@ -181,6 +181,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public DiskCall? FailedDiskCall(string node) => _nodes[node].FailedDiskCall;
 
+    public bool HasReplacedRing => _system.FallsBackFromRing;
+
     public bool HasEnded(string node) => _nodes[node].HasEnded;
 
     public long ServerId(string node) => _system.RestartsAsCandidate ? _nodes[node].Replica.Term.Value : 0;

@@ -456,6 +456,9 @@ internal sealed record MemorySystem(string Name)
     /// <summary>The field <c>max-clock-jump-seconds</c> of a target file.</summary>
     public int? MaxClockJumpSeconds { get; init; }
 
+    /// <summary>Whether the nodes ask for io_uring, and do without it.</summary>
+    public bool FallsBackFromRing { get; init; }
+
     public WrittenFiles WrittenFiles { get; init; } = new(HasData: true, []);
 
     /// <summary>A snapshot takes this many more bytes on the wire, as a preallocated file does.</summary>

@@ -14,11 +14,13 @@ internal sealed class PowerCutTests
     {
         ["no root"] = Plain with { CanCutPower = false },
         ["data elsewhere"] = Plain with { WrittenFiles = new(HasData: false, ["/shared/raft.log"]) },
+        ["vote elsewhere"] = Plain with { WrittenFiles = new(HasData: true, []) { Reread = ["/shared/vote.txt"] } },
     };
 
     [Test]
     public void A_rule_about_durability_is_not_tested_and_one_gap_accepts_that(
-        [Values("no root", "data elsewhere")] string system, [Values("durable-vote", "durable-term", "durable-entry")] string rule)
+        [Values("no root", "data elsewhere", "vote elsewhere")] string system,
+        [Values("durable-vote", "durable-term", "durable-entry")] string rule)
     {
         var ledger = Sweep(Systems[system], rule, "one-vote");
 

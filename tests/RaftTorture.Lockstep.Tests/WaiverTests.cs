@@ -16,6 +16,7 @@ internal sealed class WaiverTests
 
     private static readonly Dictionary<Waiver, Case> Cases = new()
     {
+        [Waivers.NoRing] = new(Plain with { FallsBackFromRing = true }),
         [Waivers.NoTerms] = new(Plain with { TermGaugeMs = 700 }),
         [Waivers.RoleLags] = new(Plain with { ClaimsToLeadAtNewTerm = true }, "walk/three: isolate third +9, new-leader leader +9")
         {

@@ -79,6 +79,7 @@ internal static class RunVerdict
         ];
         var own = (custom ?? []).Select(checker => CheckCustom(checker, history, limits));
         var all = OperationVerdict.Excuse(plan, [.. parts.OfType<Verdict>(), .. own], evidence.Receipts, checks ?? new());
+        all = RingVerdict.Excuse(all);
         var verdict = Compose(schedule.Kinds.Contains(FaultKind.Point) ? [.. InterruptedCalls.Excuse(all)] : all);
         if (!hasFinalReads)
             return verdict;
@@ -223,7 +224,7 @@ internal static class RunVerdict
         .. earlier.Parts.Where(part => part.Checker is ProcessesVerdict.Name or LivenessVerdict.ProgressName or LivenessVerdict.Name
             or ReplicaCheck.Name or StreamingCheckers.VerdictName or MessageNetwork.VerdictName or RunEvidence.Hosts or RunEvidence.Store
             or RunEvidence.Description or RuleOutcome.Situation or RuleOutcome.Elections or RuleOutcome.Restart or OperationVerdict.Name
-            or PowerCutVerdict.Name
+            or PowerCutVerdict.Name or RingVerdict.Name
             || (part.Checker == ResourcesVerdict.Name && RuleOutcome.SituationOf(earlier) is not null)
             || part.Checker == RunEvidence.Unfinished
             || part.Checker.StartsWith(CustomPrefix, StringComparison.Ordinal)),

@@ -19,8 +19,8 @@ internal sealed class Timekeeper : IDisposable
     /// <summary>The clock creeps forward at real time divided by 2 to this power. It must match <c>clock.c</c>.</summary>
     private const int SlowdownBits = 8;
 
-    /// <summary>The layout of a reply, which must match <c>timekeeper.h</c>: its state, a count, a name, and two disk calls.</summary>
-    private const int NameBytes = 16, PathBytes = 1024, HeaderBytes = (2 * sizeof(long)) + NameBytes;
+    /// <summary>The layout of a reply, which must match <c>timekeeper.h</c>: its state, three counts, a name, and two disk calls.</summary>
+    private const int NameBytes = 16, PathBytes = 1024, HeaderBytes = (4 * sizeof(long)) + NameBytes;
     private const int CallBytes = (4 * sizeof(long)) + NameBytes + PathBytes;
 
     private static readonly EmbeddedProgram Program = EmbeddedProgram.ForThisProcessor("Clocks.timekeeper");
@@ -70,6 +70,12 @@ internal sealed class Timekeeper : IDisposable
     /// <summary>How many sockets had begun to listen at the end of the last request.</summary>
     public long Listens { get; private set; }
 
+    /// <summary>How often the program was refused an io_uring.</summary>
+    public long RefusedRings { get; private set; }
+
+    /// <summary>How many of those it has done without: it went on to write its data or to listen, and then became idle.</summary>
+    public long ReplacedRings { get; private set; }
+
     /// <summary>The name of a child process whose clocks cannot be held, such as a 32-bit program; null if there was none.</summary>
     public string? Unpatched { get; private set; }
 
@@ -84,6 +90,17 @@ internal sealed class Timekeeper : IDisposable
     {
         var ns = (long)(Stopwatch.GetTimestamp() * (1e9 / Stopwatch.Frequency));
         return ns - (ns >> SlowdownBits);
+    }
+
+    /// <summary>The table of <c>outside.c</c>, which the tracers of one node keep beside their call log.</summary>
+    public static string OutsideTableOf(string callLog) => $"{callLog}.outside";
+
+    /// <summary>The files outside a node's data that one of its processes has written, and that a later one has read.</summary>
+    public static IEnumerable<string> FindRereadFiles(string callLog)
+    {
+        const int idBytes = 2 * sizeof(long);
+        var table = File.Exists(OutsideTableOf(callLog)) ? File.ReadAllBytes(OutsideTableOf(callLog)) : [];
+        return table.Chunk(idBytes + PathBytes).Select(entry => ReadText(entry.AsSpan(idBytes))).Where(path => path != "");
     }
 
     /// <summary>The command that starts a program under this timekeeper, in the network namespace of this process.</summary>
@@ -150,9 +167,12 @@ internal sealed class Timekeeper : IDisposable
             return true;
         }
 
-        var state = (State)MemoryMarshal.Read<long>(reply);
+        var numbers = MemoryMarshal.Cast<byte, long>(reply);
+        var state = (State)numbers[0];
         HasEnded = state == State.Ended;
-        Listens = MemoryMarshal.Read<long>(reply[sizeof(long)..]);
+        (Listens, RefusedRings) = (numbers[1], numbers[2]);
+        if (state == State.AtRest)
+            ReplacedRings = numbers[3];
         Unpatched = ReadText(reply[(HeaderBytes - NameBytes)..]) is not "" and var name ? name : null;
         HeldDiskCall = HasEnded ? null : ReadCall(reply.Slice(HeaderBytes, CallBytes));
         FailedDiskCall ??= ReadCall(reply[^CallBytes..]);

@@ -1,17 +1,18 @@
 using RaftTorture.Linux.Cleanup;
+using RaftTorture.Linux.Clocks;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Linux.Disks;
 
 /// <summary>Finds the files that a running node has written lately, apart from its debug logs.</summary>
-/// <remarks>Outside its data directory, only the files that it keeps open are seen.</remarks>
+/// <remarks>Outside its data directory, only the files that it keeps open are seen, and those that its tracer has found.</remarks>
 /// <param name="Ignored">The name of a file in the data directory that is evidence for the harness, and not the node's data.</param>
 /// <param name="Within">How long ago the write may have been. It is no time of day, because the machine may have another clock.</param>
 internal sealed record FindWrittenFiles(int Pid, string DataPath, string Ignored, TimeSpan Within) : KernelQuery<WrittenFiles>
 {
-    /// <inheritdoc cref="MeasureUsage.IsTracer"/>
-    public bool IsTracer { get; init; }
+    /// <summary>The call log, if the process is the tracer of lockstep; otherwise null.</summary>
+    public string? CallLog { get; init; }
 
     protected override string FileFailure => $"cannot compare the files in {DataPath}";
 
@@ -21,14 +22,22 @@ internal sealed record FindWrittenFiles(int Pid, string DataPath, string Ignored
         var own = DataFiles.Below(DataPath).Select(file => Path.GetRelativePath(DataPath, file.FullName)).ToList();
         var hasData = own.Exists(name => name != Ignored && IsWritten($"{DataPath}/{name}", since));
 
+        int[] pids = [.. ProcessTree.Descendants(Pid).Concat(CallLog is null ? [Pid] : [])];
+        var open = pids.SelectMany(ProcessTree.OpenPathsOf, (pid, path) => (Pid: pid, Path: path)).ToList();
+
         // A node in a container sees its data directory at another path, so only the ends of the paths can be compared.
         var elsewhere =
-            from pid in ProcessTree.Descendants(Pid).Concat(IsTracer ? [] : [Pid])
-            from path in ProcessTree.OpenPathsOf(pid)
-            where !own.Exists(name => path.EndsWith($"/{name}", StringComparison.Ordinal))
-            where IsWritten($"/proc/{pid}/root{path}", since)
+            from file in open
+            where !own.Exists(name => file.Path.EndsWith($"/{name}", StringComparison.Ordinal))
+            where IsWritten($"/proc/{file.Pid}/root{file.Path}", since)
+            select file.Path;
+
+        // A debug log may be open for reading too, so an open file counts only by the rules above.
+        var reread =
+            from path in CallLog is null ? [] : Timekeeper.FindRereadFiles(CallLog).Except(open.Select(file => file.Path))
+            where pids.Any(pid => IsWritten($"/proc/{pid}/root{path}", DateTime.MinValue))
             select path;
-        return new WrittenFiles(hasData, [.. elsewhere.Distinct()]);
+        return new WrittenFiles(hasData, [.. elsewhere.Distinct()]) { Reread = [.. reread] };
     }
 
     private static bool IsWritten(string path, DateTime since)

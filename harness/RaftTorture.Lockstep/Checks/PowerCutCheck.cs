@@ -12,6 +12,7 @@ internal sealed class PowerCutCheck(Conductor c) : IClusterCheck
     /// <returns>The missing prerequisite, worded to follow "needs"; null if there is none.</returns>
     public static string? WaiveIfMissed(Conductor c)
     {
+        c.Processes.RecheckPowerCuts();
         if (c.Processes.WhyPowerCutsMissed is not { } why)
             return null;
         c.Checks.Waive(Waivers.NoPowerCut, why);
@@ -33,7 +34,10 @@ internal sealed class PowerCutCheck(Conductor c) : IClusterCheck
 
     public void Observe(ClusterEvent clusterEvent)
     {
-        if (clusterEvent is ClusterEvent.StateVerified && c.Processes.HasHitData)
+        if (clusterEvent is not ClusterEvent.StateVerified)
+            return;
+        c.Processes.RecheckPowerCuts();
+        if (c.Processes.HasHitData)
             c.Checks.Complete(Definition);
     }
 }

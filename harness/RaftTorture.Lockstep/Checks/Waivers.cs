@@ -158,6 +158,12 @@ internal static class Waivers
             Abandons = true,
         }),
 
+        NoRing = Add(new("no-io-uring", new(RingVerdict.Name, "whether the nodes are correct with io_uring"),
+            "lockstep refuses io_uring, so the nodes were tested on their fallback")
+        {
+            Applies = c => c.Cluster.Nodes.HasReplacedRing,
+        }),
+
         DiskFaultMissed = Add(new("disk-fault-missed", DiskFaults, "the fault could not be injected"));
 
     public static ImmutableArray<Waiver> All { get; } = [.. Table];

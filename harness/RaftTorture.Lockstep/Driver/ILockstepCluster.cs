@@ -14,6 +14,9 @@ internal interface ISteppedNodes
     /// <summary>The bursts in flight between nodes, oldest first.</summary>
     IReadOnlyList<Burst> Held { get; }
 
+    /// <summary>Whether a node was refused an io_uring, and has gone on without it.</summary>
+    bool HasReplacedRing { get; }
+
     /// <summary>The CPU time of the running nodes and their tracers since they started, and how long they have waited for a core.</summary>
     (TimeSpan Used, TimeSpan Waited) ReadProcessorTime();
 

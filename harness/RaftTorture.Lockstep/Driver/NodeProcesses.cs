@@ -85,6 +85,13 @@ internal sealed class NodeProcesses(Conductor c)
         return null;
     }
 
+    /// <summary>Looks again whether the power cuts have hit all data. Only a restarted node shows which files it reads.</summary>
+    public void RecheckPowerCuts()
+    {
+        if (HasHitData)
+            CheckWrittenFiles();
+    }
+
     private (NodeStop Stop, string How) End(Member node, PowerTail? tail)
     {
         c.Checks.Publish(new ClusterEvent.NodeStopping(node));
@@ -107,14 +114,17 @@ internal sealed class NodeProcesses(Conductor c)
     private void NotePowerCut()
     {
         if (!CutsPower)
-        {
             WhyPowerCutsMissed = WorldCatalog.WithoutAdviceToOmit(c.Abilities.WhyNoPowerCut ?? "nodes do not restart after one");
-        }
-        else if (!HasHitData && !c.IsBootstrapping && c.Cluster.FindWrittenFiles() is [_, ..] files)
-        {
-            WhyPowerCutsMissed = PowerCutVerdict.WhyMissed(files);
-            HasHitData = WhyPowerCutsMissed is null;
-        }
+        else if (!HasHitData && !c.IsBootstrapping)
+            CheckWrittenFiles();
+    }
+
+    private void CheckWrittenFiles()
+    {
+        if (c.Cluster.FindWrittenFiles() is not [_, ..] files)
+            return;
+        WhyPowerCutsMissed = PowerCutVerdict.WhyMissed(files);
+        HasHitData = WhyPowerCutsMissed is null;
     }
 
     private void RequireStarted(Member node, string? failure)

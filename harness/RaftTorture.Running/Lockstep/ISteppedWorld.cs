@@ -16,6 +16,9 @@ internal interface ISteppedWorld : ISteppedNodes
     /// <summary>A behaviour of the nodes that makes steps slow; null if there is none.</summary>
     string? Obstacle { get; }
 
+    /// <summary>Finds a node whose process was refused more io_urings than any process has done without; null if there is none.</summary>
+    string? FindNodeWithoutRing();
+
     /// <summary>Sets which disk calls of the node's next process are blocked from its start.</summary>
     void HoldDiskAtStart(string node, DiskHold hold);
 

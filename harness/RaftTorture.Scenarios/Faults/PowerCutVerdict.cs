@@ -18,7 +18,9 @@ internal static partial class PowerCutVerdict
     {
         var hasData = nodes.Count == 0 || nodes.Any(node => node.HasData);
         var elsewhere = nodes.SelectMany(node => node.Elsewhere).Distinct()
-            .Where(path => !hasData || !OutputName().IsMatch(Path.GetFileName(path))).ToList();
+            .Where(path => !hasData || !OutputName().IsMatch(Path.GetFileName(path)))
+            .Union(nodes.SelectMany(node => node.Reread).Where(path => Path.GetExtension(path) is not (".pid" or ".lock" or ".pyc")))
+            .ToList();
         if (hasData && elsewhere is [])
             return null;
         var files = elsewhere is [] ? "nothing to" : $"{string.Join(", ", elsewhere.Take(3))}, outside";
@@ -36,4 +38,8 @@ internal static partial class PowerCutVerdict
 /// <summary>The files that a node has written since its cluster was ready.</summary>
 /// <param name="HasData">Whether any is in its data directory.</param>
 /// <param name="Elsewhere">The paths of the others.</param>
-internal sealed record WrittenFiles(bool HasData, ImmutableArray<string> Elsewhere);
+internal sealed record WrittenFiles(bool HasData, ImmutableArray<string> Elsewhere)
+{
+    /// <summary>The files outside its data directory that it has written at any time, and has read after a restart.</summary>
+    public ImmutableArray<string> Reread { get; init; } = [];
+}

@@ -73,6 +73,9 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     /// <inheritdoc cref="Timekeeper.Unpatched"/>
     public string? Unpatched => _keepers.Select(keeper => keeper.Unpatched).LastOrDefault(child => child is not null);
 
+    /// <summary>The most io_urings that one of its processes has done without.</summary>
+    public long ReplacedRings => _keepers.Select(keeper => keeper.ReplacedRings).DefaultIfEmpty().Max();
+
     public DiskCall? HeldDiskCall => _keeper?.HeldDiskCall;
 
     public DiskCall? FailedDiskCall => _keeper?.FailedDiskCall;
@@ -126,6 +129,13 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
             SpinWait.SpinUntil(() => !IsBusy(pid), StepLimit);
             Signal.Stop.SendTo(-pid);
         }
+    }
+
+    /// <summary>How often its current process was refused an io_uring. The process may have ended since the last step.</summary>
+    public long CountRefusedRings()
+    {
+        Jump(0);
+        return _keeper?.RefusedRings ?? 0;
     }
 
     /// <summary>Whether it may have begun to listen on a TCP port since the last call.</summary>
@@ -195,6 +205,8 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     {
         foreach (var owned in (IDisposable?[])[.. _keepers, _ports, Inside, Outside])
             owned?.Dispose();
+        if (File.Exists(Timekeeper.OutsideTableOf(callLog)))
+            File.Delete(Timekeeper.OutsideTableOf(callLog));
     }
 
     private static bool IsBusy(int pid) =>

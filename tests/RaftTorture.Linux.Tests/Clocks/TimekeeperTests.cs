@@ -330,12 +330,39 @@ public sealed class TimekeeperTests
         Assert.That((_keeper.HasEnded, $"{_keeper.FailedDiskCall}"), Is.EqualTo((true, "write on 'log'")));
     }
 
-    [Test]
-    public void A_program_finds_no_io_uring()
+    [TestCase("pass", 0)]
+    [TestCase("time.sleep(100)", 0)]
+    [TestCase("os.write(os.open('disk/log', os.O_CREAT | os.O_RDWR), b'panic')", 0)]
+    [TestCase("os.write(os.open('disk/log', os.O_CREAT | os.O_RDWR), b'entry'); time.sleep(100)", 1)]
+    [TestCase("import socket; server = socket.create_server(('127.0.0.1', 0)); time.sleep(100)", 1)]
+    public void A_program_finds_no_io_uring_and_has_fallen_back_if_it_works_and_goes_on(string then, int replaced)
     {
-        Start("note(ctypes.CDLL(None, use_errno=True).syscall(425, 4, ctypes.create_string_buffer(120)), ctypes.get_errno())");
+        Start($"note(ctypes.CDLL(None, use_errno=True).syscall(425, 4, ctypes.create_string_buffer(120)), ctypes.get_errno()); {then}");
 
-        Assert.That(Notes(), Is.EqualTo(["-1 38"]));
+        Assert.That((Notes().Single(), _keeper.RefusedRings, _keeper.ReplacedRings), Is.EqualTo(("-1 38", 1, replaced)));
+    }
+
+    [TestCase("", "save('vote')", "open('vote').read()", true)]
+    [TestCase("", "save('new'); os.rename('new', 'vote')", "open('vote', 'r+').read()", true)]
+    [TestCase("", "os.system('echo 7 > vote')", "open('vote', 'a'); open('vote').read()", true)]
+    [TestCase("", "os.symlink('../vote', 'disk/link'); save('disk/link')", "open('disk/link').read()", true)]
+    [TestCase("", "save('vote'); open('vote').read()", "open('vote', 'a')", false, Description = "a debug log")]
+    [TestCase("", "save('vote')", "save('vote'); open('vote').read()", false, Description = "scratch space")]
+    [TestCase("save('vote')", "", "open('vote').read()", false, Description = "a generated configuration")]
+    [TestCase("", "save('disk/vote')", "open('disk/vote').read()", false)]
+    public void A_file_outside_the_data_is_state_if_a_server_writes_it_and_the_next_process_reads_it(
+        string atStart, string whileServing, string afterRestart, bool isState)
+    {
+        const string save = "import socket\ndef save(name): open(name, 'w').write('7')";
+        var calls = Path.Combine(_directory.Path, "calls");
+        Start($"{save}\n{atStart}\nserver = socket.create_server(('127.0.0.1', 0))\n{whileServing}");
+        _keeper.Dispose();
+        _keeper = new Timekeeper(Path.Combine(_directory.Path, "disk"), calls);
+
+        Start($"{save}\n{afterRestart}\nnote('done')");
+
+        Assert.That(Notes(), Is.EqualTo(["done"]));
+        Assert.That(Timekeeper.FindRereadFiles(calls), isState ? Is.EqualTo([Path.Combine(_directory.Path, "vote")]) : Is.Empty);
     }
 
     [TestCase("os.copy_file_range, source, file, 1 << 30")]

@@ -6,6 +6,9 @@
 #include <linux/seccomp.h>
 #include "timekeeper.h"
 
+/* Timers and disk calls in a ring could be neither held nor failed. Libraries such as libuv fall back to plain calls. */
+static void refuse_ring(struct thread *t, registers *r) { rings.refused++, skip_call(t, r, -ENOSYS); }
+
 /* Besides the disk calls of disk.c and the timed calls of waits.c. */
 static const struct {
     short number;
@@ -16,7 +19,7 @@ static const struct {
     {__NR_timerfd_settime, begin_timer_call},  {__NR_timerfd_gettime, begin_timer_call}, {__NR_alarm, begin_timer_call},
     {__NR_setitimer, begin_timer_call},        {__NR_getitimer, begin_timer_call},       {__NR_timer_create, begin_timer_call},
     {__NR_timer_settime, begin_timer_call},    {__NR_timer_gettime, begin_timer_call},   {__NR_timer_delete, begin_timer_call},
-    {__NR_timer_getoverrun, begin_timer_call}, {__NR_listen, begin_listen},
+    {__NR_timer_getoverrun, begin_timer_call}, {__NR_listen, begin_listen},             {__NR_io_uring_setup, refuse_ring},
 };
 
 /*
@@ -81,12 +84,6 @@ static void allow_by_arguments(int number) {
         load_argument(0, UPPER_HALF), allow_if(EQUALS, REAL_CLOCK_MARK);
         load_argument(0, 0), allow_if(BPF_JMP | BPF_JGT, TAI), allow_if(EQUALS, PROCESS_CLOCK), allow_if(EQUALS, THREAD_CLOCK);
         break;
-    case __NR_open:
-    case __NR_openat:
-        load_argument(number == __NR_open ? 1 : 2, 0);
-        if (logs_files()) emit(HAS_BITS, O_ACCMODE, 0, 3); /* A read-only open skips the next line's three instructions. */
-        emit(BPF_ALU | BPF_AND, O_CREAT, 0, 0), allow_if(EQUALS, 0);
-        break;
     case __NR_write:
     case __NR_writev:
         load_argument(0, 0), allow_if(EQUALS, STDOUT), allow_if(EQUALS, STDERR);
@@ -112,9 +109,6 @@ i64 install_filter(void) {
     enum { CALL_NUMBERS = 512 };
     static const unsigned architecture[] = {AUDIT_ARCHITECTURE};
     emit(LOAD, ARCHITECTURE, 0, 0), allow_unless_among(architecture, COUNT(architecture)), emit(LOAD, NUMBER, 0, 0);
-
-    /* Timers and disk calls in a ring could be neither held nor failed. Libraries such as libuv fall back to plain calls. */
-    emit(EQUALS, __NR_io_uring_setup, 0, 1), emit(BPF_RET, SECCOMP_RET_ERRNO | ENOSYS, 0, 0);
     if (logs_files()) emit_block(__NR_execve, 0), emit_block(__NR_execveat, 0);
     for (int n = 0; n < COUNT(handlers); n++) emit_block(handlers[n].number, 0);
     for (int n = 0; n < disk_call_count; n++) emit_block(disk_calls[n].number, 0);

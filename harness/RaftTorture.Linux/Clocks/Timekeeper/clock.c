@@ -64,14 +64,28 @@ static i64 patch_offset(void) {
     return offset;
 }
 
-/* Writes to pages that the process itself cannot write. Nothing is written, without an error, once it has ended or called exec. */
+enum { READ_WRITE = 2 };
+
+/*
+ * Writes to pages that the process itself cannot write. Nothing is written, without an error, once it has ended or called exec.
+ *
+ * From Linux 7.1 that works only through a thread that still has the address space. The main thread may have ended before the others.
+ */
 static void write_vdso(const struct thread *t, i64 address, const volatile void *from, i64 bytes) {
-    if (t->patch && CALL(pwrite64, t->memory, from, bytes, address) < 0) FAIL("the clock of the program cannot be written");
+    if (!t->patch || CALL(pwrite64, t->memory, from, bytes, address) >= 0) return;
+    i64 vdso = t->patch - patch_offset();
+    EACH_THREAD(other) {
+        if (other->process != t->id) continue;
+        int memory = open_proc("/proc/#/mem", other->id, READ_WRITE);
+        i64 written = vdso_of(other->id) == vdso ? CALL(pwrite64, memory, from, bytes, address) : 0;
+        CALL(close, memory);
+        if (written > 0) return;
+        if (written < 0 && vdso_of(other->id) == vdso) FAIL("the clock of the program cannot be written");
+    }
 }
 
 /* Opens the memory of a stopped process. The open file stays with this address space, so a later write cannot hit the next program. */
 static void open_vdso(struct thread *t) {
-    enum { READ_WRITE = 2 };
     registers r;
     if (t->patch) CALL(close, t->memory);
     i64 vdso = vdso_of(t->id);

@@ -6,7 +6,7 @@
 #include <linux/aio_abi.h>
 #include "timekeeper.h"
 
-enum { F_GETFL = 3, O_TRUNC = 01000, O_APPEND = 02000, O_DSYNC = 010000, O_PATH = 010000000, MS_SYNC = 4, SEEK_CURRENT = 1 };
+enum { F_GETFL = 3, O_WRONLY = 1, O_TRUNC = 01000, O_APPEND = 02000, O_DSYNC = 010000, O_PATH = 010000000, MS_SYNC = 4, SEEK_CURRENT = 1 };
 enum { SYNC_FLAGS = RWF_DSYNC | RWF_SYNC, PAGE_BYTES = 4096 };
 
 const struct named_call disk_calls[] = {
@@ -35,7 +35,7 @@ static char *read_link(const char *link, char *path) {
     return append(path + (length > 0 ? length : 0), "");
 }
 
-static void find_open_path(const struct thread *t, int file, char *path) {
+void find_open_path(const struct thread *t, int file, char *path) {
     char link[64];
     link_of(link, t->id, file), read_link(link, path);
 }
@@ -55,7 +55,7 @@ static int find_named_path(const struct thread *t, int directory, i64 address, c
 }
 
 /* Returns a path relative to the data directory, or null if it is not in there. The trace is evidence for the harness, and no data. */
-static const char *name_in_data(const char *path) {
+const char *name_in_data(const char *path) {
     const char *rest = data;
     while (*rest && *path == *rest) path++, rest++;
     if (!*data || *rest || starts_with(path, "/trace.ndjson")) return 0;
@@ -125,6 +125,7 @@ static enum disk_kind classify_write(const struct thread *t, int file, int flags
     struct open_file open = inspect(t, file);
     if (!open.is_regular) return NO_DISK_CALL;
     find_open_path(t, file, path);
+    if (!name_in_data(path)) note_written_file(t, file);
     return open.flags & O_DSYNC || flags & SYNC_FLAGS ? SYNC_WRITE : is_data(path) ? WRITE : NO_DISK_CALL;
 }
 
@@ -307,6 +308,7 @@ static void let_pass(struct thread *t, registers *r, const struct disk_call *cal
     if (is_hit && !report.failed.kind) report.failed = *call;
     if (!is_refused) add_to_log(t, &asked, call, !is_hit ? "" : t->on_return == end_short_write ? "short" : "ENOSPC");
     has_written |= call->kind == WRITE;
+    if (call->kind && call->kind != ALLOCATION && is_data(call->path)) rings.replaced = rings.refused;
 }
 
 /* --- Holding --- */
@@ -322,10 +324,19 @@ static int must_wait(const struct thread *t, const registers *r, enum disk_kind 
     return (disk_hold == ALL_CALLS || disk_hold == CALLS_AND_WRITES) && kind != NO_DISK_CALL && kind != ALLOCATION;
 }
 
+static void end_open_to_write(struct thread *t, registers *r) { if (r->result >= 0) note_written_file(t, r->result); }
+
+static void end_open_to_update(struct thread *t, registers *r) { if (r->result >= 0) note_read_file(t, r->result); }
+
+static void end_open_to_read(struct thread *t, registers *r) {
+    end_open_to_update(t, r);
+    if (logs_files()) log_opened_file(t, r);
+}
+
 void begin_disk_call(struct thread *t, registers *r) {
     struct disk_call call;
     i64 flags = open_flags(t, r);
-    if (flags >= 0 && !(flags & O_ACCMODE) && logs_files()) t->on_return = log_opened_file;
+    if (flags >= 0) t->on_return = flags & O_WRONLY ? end_open_to_write : flags & O_ACCMODE ? end_open_to_update : end_open_to_read;
     if (flags >= 0 && !(flags & O_CREAT)) return;
     describe(t, r, &call);
     if (!(t->is_held = must_wait(t, r, call.kind))) let_pass(t, r, &call);

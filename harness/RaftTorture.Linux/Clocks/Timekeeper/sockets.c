@@ -14,7 +14,7 @@ static int has_timeouts;
 /* The harness looks for new ports only when this has grown, because listing them is slow. */
 i64 listen_count;
 
-static void end_listen(struct thread *t, registers *r) { (void)t, listen_count += !r->result; }
+static void end_listen(struct thread *t, registers *r) { (void)t, listen_count += !r->result, rings.replaced = rings.refused; }
 
 void begin_listen(struct thread *t, registers *r) { (void)r, t->on_return = end_listen; }
 

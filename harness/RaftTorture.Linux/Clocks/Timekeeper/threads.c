@@ -5,6 +5,7 @@ enum { MAX_THREADS = 8192 };
 
 struct thread threads[MAX_THREADS];
 int thread_count;
+struct rings rings;
 
 /* The compiler may call these two to copy or clear a struct. */
 void *memcpy(void *to, const void *from, u64 bytes) {

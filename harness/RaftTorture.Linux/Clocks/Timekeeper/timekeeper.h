@@ -82,6 +82,9 @@ void resume(struct thread *t, int signal);
 void request_stop(struct thread *t);
 void skip_call(const struct thread *t, registers *r, i64 result);
 
+/* How often io_uring was refused, and how often that had happened when the program last wrote its data or began to listen. */
+extern struct rings { i64 refused, replaced; } rings;
+
 /* --- clock.c: the held clocks --- */
 
 enum {
@@ -221,12 +224,20 @@ struct disk_report {
     struct disk_call held, failed; /* the first that waits, and the first that the last fault has hit */
 };
 
+void find_open_path(const struct thread *t, int file, char *path);
+const char *name_in_data(const char *path);
 void start_disk(const char *data_directory);
 void begin_disk_call(struct thread *t, registers *r);
 void hold_disk(enum disk_hold hold);
 void fail_disk(enum disk_fault fault);
 void release_disk_call(void);
 const struct disk_report *report_disk(void);
+
+/* --- outside.c: state that the node keeps outside its data directory. It and disk.c use each other. --- */
+
+void open_outside_table(const char *call_log);
+void note_written_file(const struct thread *t, int file);
+void note_read_file(const struct thread *t, int file);
 
 /* --- calls.c: which system calls are stopped, and who handles them --- */
 
