@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.InteropServices;
 using RaftTorture.Engine;
@@ -7,7 +8,6 @@ using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 using RaftTorture.Worlds.Netns;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Testing;
 
@@ -38,18 +38,15 @@ internal static class NetnsProcess
     {
         var (type, arguments) = (TypeOf(makeSystem), Namespaces());
         string[] command = ["unshare", .. arguments, .. Self(type.Assembly), directory.Path, type.AssemblyQualifiedName!, makeSystem.Method.Name];
-        var start = ExternalProgram.StartInfo(["setpriv", "--pdeathsig", "KILL", .. command]);
+        var start = ExternalProgram.StartInfo(command);
         NetnsReexec.Mark(start);
-        using var launcher = new ProcessLauncher();
-        using var process = await launcher.StartAsync(start);
+        using var process = Process.Start(start)!;
         await using (interrupt.Register(process.StandardInput.Close))
         {
-            var output = await Task.WhenAll(
-                process.StandardOutput.ReadToEndAsync(CancellationToken.None),
-                process.StandardError.ReadToEndAsync(CancellationToken.None));
+            var (output, printed) = await process.ReadAllTextAsync(CancellationToken.None);
             await process.WaitForExitAsync(CancellationToken.None);
-            Console.Write(output[0]);
-            var errors = output[1].Trim();
+            Console.Write(output);
+            var errors = printed.Trim();
             if (process.ExitCode != 0)
                 throw process.ExitCode == ExitCode.BadArguments ? new PlanException(errors) : new ClusterException(errors);
         }

@@ -68,11 +68,9 @@ public partial class PurityTests
         {
             WorkingDirectory = _project.FullName,
             RedirectStandardOutput = true,
+            RedirectStandardError = true,
         };
-        using var build = Process.Start(start)!;
-        var output = await build.StandardOutput.ReadToEndAsync();
-        await build.WaitForExitAsync();
-        return output;
+        return (await Process.RunAndCaptureTextAsync(start)).StandardOutput;
     }
 
     private void Write(string name, string content) => File.WriteAllText(Path.Combine(_project.FullName, name), content);

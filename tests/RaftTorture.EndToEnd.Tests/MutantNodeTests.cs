@@ -36,12 +36,11 @@ public class MutantNodeTests
 
     private static async Task<(int ExitCode, string Error)> RunAsync(string[] arguments, params (string Name, string Value)[] variables)
     {
-        var start = new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "RaftTorture.MutantNode.dll"), .. arguments]) { RedirectStandardError = true };
+        var start = new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "RaftTorture.MutantNode.dll"), .. arguments]);
+        (start.RedirectStandardOutput, start.RedirectStandardError) = (true, true);
         foreach (var (name, value) in variables)
             start.Environment[name] = value;
-        using var node = Process.Start(start)!;
-        var error = await node.StandardError.ReadToEndAsync();
-        await node.WaitForExitAsync();
-        return (node.ExitCode, error);
+        var result = await Process.RunAndCaptureTextAsync(start);
+        return (result.ExitStatus.ExitCode, result.StandardError);
     }
 }

@@ -49,11 +49,7 @@ internal sealed class TortureRun : IDisposable
     public string RunDirectory => Path.Combine(_store.FullName, "latest");
 
     /// <summary>The disk space that the newest run uses, which may be more than the lengths of its files.</summary>
-    public int KilobytesOnDisk()
-    {
-        using var du = Process.Start(new ProcessStartInfo("du", ["-sk", $"{RunDirectory}/"]) { RedirectStandardOutput = true })!;
-        return int.Parse(du.StandardOutput.ReadToEnd().Split('\t')[0]);
-    }
+    public int KilobytesOnDisk() => int.Parse(Process.RunAndCaptureText("du", ["-sk", $"{RunDirectory}/"]).StandardOutput.Split('\t')[0]);
 
     public static TortureRun Start(params string[] flags) => new(null, flags);
 

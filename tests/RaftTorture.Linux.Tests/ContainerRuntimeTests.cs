@@ -91,9 +91,7 @@ public sealed class ContainerRuntimeTests
 
     private static (int ExitCode, string Errors) Run(string program, string[] arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardError = true })!;
-        var errors = process.StandardError.ReadToEnd();
-        process.WaitForExit();
-        return (process.ExitCode, errors);
+        var result = Process.RunAndCaptureText(program, arguments);
+        return (result.ExitStatus.ExitCode, result.StandardError);
     }
 }

@@ -37,10 +37,9 @@ internal static class Packing
         foreach (var ours in start.Environment.Keys.Where(name => name.StartsWith("MSBUILD", StringComparison.OrdinalIgnoreCase)).ToArray())
             start.Environment.Remove(ours); // They belong to the build that runs these tests.
         start.Environment.Remove("Configuration"); // .ci/run sets it, and MSBuild would take it for the user's project too.
-        using var process = Process.Start(start)!;
-        var output = string.Concat(await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync()));
-        await process.WaitForExitAsync();
-        Assert.That(process.ExitCode, Is.EqualTo(exitCode), $"{program} {string.Join(' ', arguments)}\n{output}");
+        var result = await Process.RunAndCaptureTextAsync(start);
+        var output = result.StandardOutput + result.StandardError;
+        Assert.That(result.ExitStatus.ExitCode, Is.EqualTo(exitCode), $"{program} {string.Join(' ', arguments)}\n{output}");
         return output;
     }
 

@@ -121,11 +121,8 @@ public class ExportTests
         Assert.That(await ArgumentsAsync(""), Has.Member($"{here}/{target}"));
         Assert.That(await ArgumentsAsync("/missing"), Has.Member($"./{target}"));
 
-        async Task<string[]> ArgumentsAsync(string root)
-        {
-            using var shell = Process.Start(new ProcessStartInfo("sh", ["-c", script, "sh", root]) { RedirectStandardOutput = true })!;
-            return (await shell.StandardOutput.ReadToEndAsync()).Split('\n');
-        }
+        async Task<string[]> ArgumentsAsync(string root) =>
+            (await Process.RunAndCaptureTextAsync("sh", ["-c", script, "sh", root])).StandardOutput.Split('\n');
     }
 
     /// <remarks>Elle knows registers and lists, and a failed compare-and-set has read nothing.</remarks>

@@ -17,7 +17,6 @@ internal sealed class LoneNode : INode, IStarter, ISystem, IAsyncDisposable
 {
     private readonly TemporaryDirectory _directory = new();
     private readonly HttpClient _http = new();
-    private readonly ProcessLauncher _launcher = new();
     private readonly NodeLog _log;
     private readonly int _port = FreePorts.Take();
     private readonly int _peerPort = FreePorts.Take();
@@ -81,13 +80,14 @@ internal sealed class LoneNode : INode, IStarter, ISystem, IAsyncDisposable
     public Task<bool?> IsStoppedAsync(CancellationToken cancellation) =>
         Task.FromResult<bool?>(Process is { } started && ProcStat.Read(started.Pid) is { IsStopped: true });
 
-    public async Task LaunchAsync(INode node, StartHow how, CancellationToken cancellation)
+    public Task LaunchAsync(INode node, StartHow how, CancellationToken cancellation)
     {
         Forget();
         Starts.Add(how);
         string[] arguments = ["--id", Id, "--data", _data, "--client-port", $"{_port}", "--peer-port", $"{_peerPort}"];
         Process = new LoneProcess(new NodeProcess(
-            await _launcher.StartAsync(NodeBinary.ToStart(FakeNode.Binary, arguments).With(_faketime)), _log, _data), _data);
+            System.Diagnostics.Process.Start(NodeBinary.ToStart(FakeNode.Binary, arguments).With(_faketime))!, _log, _data), _data);
+        return Task.CompletedTask;
     }
 
     public async Task<TimeSpan> BecomeReadyAsync(INode node, CancellationToken cancellation)
@@ -129,7 +129,6 @@ internal sealed class LoneNode : INode, IStarter, ISystem, IAsyncDisposable
         }
 
         Forget();
-        _launcher.Dispose();
         _http.Dispose();
         _log.Dispose();
         _directory.Dispose();

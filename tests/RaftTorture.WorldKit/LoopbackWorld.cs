@@ -12,7 +12,6 @@ namespace RaftTorture.WorldKit;
 /// <summary>A world in which each fake node has its own loopback address. It needs no privileges, and supports no kernel faults.</summary>
 internal sealed class LoopbackWorld : IWorld
 {
-    private readonly ProcessLauncher _launcher = new();
     private readonly List<NodeProcess> _processes = [];
     private readonly IKernel _kernel;
 
@@ -45,13 +44,13 @@ internal sealed class LoopbackWorld : IWorld
         return Task.CompletedTask;
     }
 
-    public async Task<INodeProcess> LaunchAsync(
+    public Task<INodeProcess> LaunchAsync(
         NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation)
     {
         Versions.Add(isOtherVersion);
-        var process = await _launcher.StartAsync(NodeBinary.ToStart(FakeNode.Binary, launch.Arguments));
+        var process = System.Diagnostics.Process.Start(NodeBinary.ToStart(FakeNode.Binary, launch.Arguments))!;
         _processes.Add(new NodeProcess(process, log, node.DataDirectory));
-        return _processes[^1];
+        return Task.FromResult<INodeProcess>(_processes[^1]);
     }
 
     public INodeDisk DiskOf(NodeEndpoint node) => new PlainDisk(node.DataDirectory);
@@ -60,7 +59,6 @@ internal sealed class LoopbackWorld : IWorld
     {
         IsDisposed = true;
         await _kernel.DisposeAsync();
-        _launcher.Dispose();
     }
 
     private static NodeEndpoint SiteOf(string directory, int number, IPAddress address) =>

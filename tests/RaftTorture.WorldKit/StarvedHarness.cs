@@ -46,9 +46,7 @@ internal static class StarvedHarness
     {
         var start = NodeBinary.ToStart(typeof(StarvedHarness).Assembly.Location, [Command, directory]);
         string[] limited = ["-c", $"ulimit -n {Descriptors} && exec \"$0\" \"$@\"", start.FileName, .. start.ArgumentList];
-        using var harness = Process.Start(new ProcessStartInfo("sh", limited) { RedirectStandardOutput = true })!;
-        var said = await harness.StandardOutput.ReadToEndAsync();
-        await harness.WaitForExitAsync();
-        return said.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var harness = await Process.RunAndCaptureTextAsync("sh", limited);
+        return harness.StandardOutput.Split('\n', StringSplitOptions.RemoveEmptyEntries);
     }
 }

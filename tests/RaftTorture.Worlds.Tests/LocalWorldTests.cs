@@ -22,7 +22,7 @@ public sealed class LocalWorldTests
     }
 
     [Test]
-    [Platform("Linux", Reason = "it has setsid")]
+    [Platform("Linux", Reason = "the session is read from /proc")]
     public async Task A_node_leads_its_own_process_group_so_that_Ctrl_C_does_not_reach_it()
     {
         await using var world = await World.StartAsync(options => options with { Nodes = 1 });

@@ -22,6 +22,7 @@ internal sealed record StartNode(ImmutableArray<string> Command, ImmutableSorted
 
     protected override int Answer(KernelServices services)
     {
+        // Unlike StartDetached, setsid finds the program from the node's own directory, and logs why it cannot be run.
         var start = KernelPrograms.StartInfoOf("setsid", ["--", .. Command]);
         start.WorkingDirectory = Directory;
         foreach (var (name, value) in Variables)

@@ -31,13 +31,6 @@ internal sealed class LocalWorld(ClusterSetup setup) : IWorld
     /// <summary>The environment variable that marks the nodes. Their children inherit it, even in sessions of their own.</summary>
     private const string MarkVariable = "RAFTTORTURE_LOOPBACK";
 
-    /// <summary>Lets the kernel end a node with this process, where possible. Otherwise the next run ends those of a killed one.</summary>
-    private static readonly string[] Tie = File.Exists("/usr/bin/setpriv") ? ["/usr/bin/setpriv", "--pdeathsig", "KILL"] : [];
-
-    /// <summary>Gives a node its own session, where possible: Ctrl-C goes to a process group, and is meant for the harness.</summary>
-    private static readonly string[] OwnSession =
-        OperatingSystem.IsLinux() && ExternalProgram.Locate("setsid") is { } setsid ? [setsid] : [];
-
     private static readonly Ability Proxies = new(true, "proxies in the harness");
 
     private static readonly Ability NoPause =
@@ -48,7 +41,6 @@ internal sealed class LocalWorld(ClusterSetup setup) : IWorld
         Ability.Missing("processes on loopback have no network or disk of their own", "use --world netns or --world docker");
 
     private readonly string _mark = $"{Guid.NewGuid():n}";
-    private readonly ProcessLauncher _launcher = new();
     private readonly ConcurrentDictionary<string, NodeProcess> _processes = new();
     private readonly List<string> _notices = [];
     private readonly List<PortReservation> _ports = [];
@@ -127,9 +119,9 @@ internal sealed class LocalWorld(ClusterSetup setup) : IWorld
         NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation)
     {
         var watched = SeccompLaunch.Of(setup);
-        string[] command = [.. OwnSession, .. IsOfOthers ? Tie : [], .. launch.InstalledProgram, .. launch.Arguments];
+        string[] command = [.. launch.InstalledProgram, .. launch.Arguments];
         var environment = launch.Environment.SetItem(MarkVariable, _mark);
-        var process = await _launcher.StartAsync(node.Node, watched?.Command(command) ?? command, environment, launch.Directory);
+        var process = ProcessLauncher.Start(node.Node, watched?.Command(command) ?? command, environment, launch.Directory, IsOfOthers);
         if (launch.HasEmptyInput)
             process.StandardInput.Close();
         var started = new NodeProcess(process, log, node.DataDirectory);
@@ -165,7 +157,6 @@ internal sealed class LocalWorld(ClusterSetup setup) : IWorld
         finally
         {
             _ports.ForEach(port => port.Dispose());
-            _launcher.Dispose();
             await Kernel.DisposeAsync();
         }
 

@@ -32,7 +32,6 @@ public sealed class MaelstromCluster : ICluster
     private readonly MessageNetwork _network;
     private readonly NetworkInjector _networkFaults;
     private readonly KillInjector _kills;
-    private readonly ProcessLauncher _launcher = new();
     private readonly IRpcs _rpcs;
     private readonly ProtocolMistakes _mistakes = new();
     private readonly ImmutableSortedDictionary<string, MaelstromNode> _nodes;
@@ -55,7 +54,7 @@ public sealed class MaelstromCluster : ICluster
         };
         Services.Connect(_network, random.Fork("services"));
         _nodes = plan.Nodes.ToImmutableSortedDictionary(
-            id => id, id => new MaelstromNode(id, setup, _network, _launcher, _rpcs, _mistakes), StringComparer.Ordinal);
+            id => id, id => new MaelstromNode(id, setup, _network, _rpcs, _mistakes), StringComparer.Ordinal);
         _networkFaults = new NetworkInjector(
             _network, KernelNetwork.LinksBetween(plan.Nodes), static (network, faults) => network.Faults = faults);
         _kills = new KillInjector(async (node, cancellation) => await StartNodeAsync((MaelstromNode)node, cancellation));
@@ -150,13 +149,12 @@ public sealed class MaelstromCluster : ICluster
         await _network.DisposeAsync();
         foreach (var node in _nodes.Values)
             node.Dispose();
-        _launcher.Dispose();
         _setup.RunRegistry.Unregister(_setup.RunId);
     }
 
     private async Task<TimeSpan> StartNodeAsync(MaelstromNode node, CancellationToken cancellation)
     {
-        var process = await node.LaunchAsync();
+        var process = node.Launch();
         _setup.RunRegistry.Register(_setup.RunId, _nodes.Values.Select(each => each.Identity).OfType<ProcessIdentity>());
         _watches.Add(WatchAsync(node, process));
         return await node.InitializeAsync(process, cancellation);

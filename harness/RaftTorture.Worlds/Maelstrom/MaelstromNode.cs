@@ -26,7 +26,6 @@ internal sealed class MaelstromNode : INode, IDisposable
 
     private readonly MaelstromSetup _setup;
     private readonly MessageNetwork _network;
-    private readonly ProcessLauncher _launcher;
     private readonly MessageClient _harness;
     private readonly IRpcs _rpcs;
     private readonly ProtocolMistakes _mistakes;
@@ -35,9 +34,9 @@ internal sealed class MaelstromNode : INode, IDisposable
     private long _messages;
 
     public MaelstromNode(
-        string id, MaelstromSetup setup, MessageNetwork network, ProcessLauncher launcher, IRpcs rpcs, ProtocolMistakes mistakes)
+        string id, MaelstromSetup setup, MessageNetwork network, IRpcs rpcs, ProtocolMistakes mistakes)
     {
-        (_setup, _network, _launcher, _rpcs, _mistakes) = (setup, network, launcher, rpcs, mistakes);
+        (_setup, _network, _rpcs, _mistakes) = (setup, network, rpcs, mistakes);
         var directory = Path.Combine(setup.RunDirectory, "nodes", id);
         Endpoint = new(id, IPAddress.None, Directory.CreateDirectory(Path.Combine(directory, "data")).FullName);
         Log = new NodeLog(Path.Combine(directory, "node.log"))
@@ -80,12 +79,9 @@ internal sealed class MaelstromNode : INode, IDisposable
     /// Starts a process, which does not know its node id yet. Messages on their way to the previous process are lost, because each process has its own mailbox.
     /// </summary>
     /// <exception cref="ClusterException">The operating system cannot start it.</exception>
-    /// <remarks>On Linux it is killed when the harness ends, however it ends. In its own session, Ctrl-C does not reach it.</remarks>
-    public async Task<NodeProcess> LaunchAsync()
+    public NodeProcess Launch()
     {
-        string[] tie = OperatingSystem.IsLinux() ? ["setsid", "setpriv", "--pdeathsig", "KILL"] : [];
-        string[] command = [.. tie, .. _setup.Command];
-        var running = await _launcher.StartAsync(Id, command, [new(DataVariable, Endpoint.DataDirectory)]);
+        var running = ProcessLauncher.Start(Id, _setup.Command, [new(DataVariable, Endpoint.DataDirectory)], directory: null, isTied: true);
         var mailbox = new Mailbox();
         _network.Connect(Id, mailbox.Put);
         _ = FeedAsync(mailbox, running.StandardInput);

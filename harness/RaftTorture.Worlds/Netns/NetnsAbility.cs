@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Diagnostics;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Linux.Programs;
@@ -19,7 +20,7 @@ internal sealed class NetnsAbility(Func<string, string?>? readSysctl = null)
     /// <summary>The same within a new user namespace.</summary>
     private static readonly string[] RootlessArguments = ["-U", "-r", .. RootArguments];
 
-    private static readonly string[] Needed = ["unshare", "setpriv", "nsenter", "setsid", "ip"];
+    private static readonly string[] Needed = ["unshare", "nsenter", "ip"];
 
     /// <summary>
     /// Tests whether namespaces can be created, by connecting two interfaces in new namespaces, which disappear afterwards.
@@ -53,9 +54,9 @@ internal sealed class NetnsAbility(Func<string, string?>? readSysctl = null)
         var start = KernelPrograms.StartInfoOf("unshare", [.. how, .. addLink]);
         try
         {
-            var (code, _, errors) = ExternalProgram.RunAsync(start, null, CancellationToken.None).GetAwaiter().GetResult();
-            refusal = errors.Trim().ReplaceLineEndings(" ");
-            return code == 0;
+            var result = Process.RunAndCaptureText(start);
+            refusal = result.StandardError.Trim().ReplaceLineEndings(" ");
+            return result.ExitStatus.ExitCode == 0;
         }
         catch (Win32Exception broken)
         {

@@ -5,7 +5,6 @@ using System.Reflection;
 using System.Runtime.InteropServices;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Netns;
 
@@ -52,7 +51,7 @@ public static class NetnsReexec
         var (ability, arguments) = new NetnsAbility().Probe();
         if (!ability.Works)
             throw new ClusterException($"the netns world is not available: {ability.Words}; {ability.Remedy}");
-        Environment.Exit(NetnsOuterProcess.Run(TiedToThisProcess(["unshare", .. arguments, .. command])));
+        Environment.Exit(NetnsOuterProcess.Run(CreateStart([.. arguments, .. command])));
     }
 
     /// <summary>Reports to the outer process that this one handles termination signals from now on. Does nothing outside.</summary>
@@ -66,10 +65,13 @@ public static class NetnsReexec
     }
 
     /// <summary>
-    /// Sets the environment variables by which a process that is started in new namespaces knows that it <see cref="IsInside"/>.
+    /// Sets the environment variables by which a process that is started in new namespaces knows that it <see cref="IsInside"/>. If this
+    /// process is killed, the new one and everything inside dies too.
     /// </summary>
     public static void Mark(ProcessStartInfo start)
     {
+        if (OperatingSystem.IsLinux())
+            start.KillOnParentExit = true;
         start.Environment[Marker] = NetworkName();
         start.Environment[OwnerVariable] = $"{PidNamespace}:{Environment.ProcessId}:{ProcessIdentity.Own.Started}";
     }
@@ -89,10 +91,9 @@ public static class NetnsReexec
         return [path, .. isHost ? [assembly.Location] : Array.Empty<string>(), .. Environment.GetCommandLineArgs().Skip(1)];
     }
 
-    /// <summary>Ties the new process to this one. If this one is killed, the new one and everything inside dies too.</summary>
-    private static ProcessStartInfo TiedToThisProcess(IEnumerable<string> command)
+    private static ProcessStartInfo CreateStart(IEnumerable<string> arguments)
     {
-        var start = new ProcessStartInfo("setpriv", ["--pdeathsig", "KILL", .. command]) { UseShellExecute = false };
+        var start = new ProcessStartInfo("unshare", arguments);
         Mark(start);
 
         // Turn off the runtime's diagnostic sockets, which would remain if the harness is killed. Diagnostic tools cannot find a process in
@@ -127,9 +128,6 @@ internal static class NetnsOuterProcess
     {
         using var pipe = new AnonymousPipeServerStream(PipeDirection.In, HandleInheritability.Inheritable);
         start.Environment[ReadyPipe] = pipe.GetClientHandleAsString();
-
-        // The parent-death signal refers to the thread that started the process, so that thread must stay alive.
-        using var launcher = new ProcessLauncher();
         var started = new TaskCompletionSource<Process>();
         var ready = Task.Factory.StartNew(pipe.ReadByte, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         var isKilled = false;
@@ -145,7 +143,7 @@ internal static class NetnsOuterProcess
             Volatile.Write(ref isKilled, true);
             started.Task.Result.Kill(entireProcessTree: true);
         }))];
-        var unshare = launcher.StartAsync(start).GetAwaiter().GetResult();
+        var unshare = Process.Start(start)!;
         started.SetResult(unshare);
         pipe.DisposeLocalCopyOfClientHandle();
         unshare.WaitForExit();

@@ -29,7 +29,7 @@ internal sealed class NetnsWorld : IWorld
     private readonly ClusterSetup _setup;
     private readonly ExportedContainers? _containers;
     private readonly OwnKernel _kernel = new();
-    private readonly ProcessLauncher _launcher = new();
+    private readonly LauncherThread _launcher = new();
     private readonly INodeNetwork _network;
     private readonly ImageLauncher? _images;
     private readonly Dictionary<string, INodeDisk> _disks = [];
@@ -94,13 +94,13 @@ internal sealed class NetnsWorld : IWorld
             _disks[node] = await MakeDiskAsync(node, cancellation);
         if (_setup.Abilities.Faketime is not null)
             await HideSharedMemoryAsync(cancellation);
-        _launcher.Prepare(SetHostNames);
+        _hostNames = await _launcher.RunAsync(SetHostNames);
         await _network.MakeAsync(cancellation);
     }
 
     /// <remarks>
-    /// The node runs in its own session, because Ctrl-C is meant for the harness and would end other systems' nodes. Each program in the command replaces the
-    /// previous one (execve), so the started process becomes the node.
+    /// Each program in the command replaces the previous one (execve), so the started process becomes the node. It is not tied to the
+    /// harness, because it ends with the harness's PID namespace.
     /// </remarks>
     public async Task<INodeProcess> LaunchAsync(
         NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation)
@@ -116,13 +116,13 @@ internal sealed class NetnsWorld : IWorld
             ?? ([], [.. isOtherVersion ? OtherProgram!.Value : launch.InstalledProgram, .. launch.Arguments]);
         var here = SystemCalls.RealPathOf(DataOf(node.Node)) ?? DataOf(node.Node);
         var data = new DataPaths(here, _images is null ? here : _images.DataPathOf(node.Node));
-        string[] command = ["setsid", .. copy, .. _network.Wrap(node.Node, data, ["nsenter", $"--net={place}", "--", .. program])];
+        string[] command = [.. copy, .. _network.Wrap(node.Node, data, ["nsenter", $"--net={place}", "--", .. program])];
         command = IgnoredStopSignal is { } stop ? ["env", $"--default-signal={stop.Number}", .. command] : command;
         var watched = SeccompLaunch.Of(_setup);
         command = watched?.Command(command) ?? command;
-        var started = _images is null
-            ? await _launcher.StartAsync(node.Node, command, launch.Environment, launch.Directory)
-            : await _launcher.StartAsync(node.Node, command, environment: []);
+        var started = await _launcher.RunAsync(() => _images is null
+            ? ProcessLauncher.Start(node.Node, command, launch.Environment, launch.Directory, isTied: false)
+            : ProcessLauncher.Start(node.Node, command, environment: [], directory: null, isTied: false));
         if (launch.HasEmptyInput || _images is not null) // An engine gives its containers no input either.
             started.StandardInput.Close();
         var process = new NodeProcess(started, log, DataOf(node.Node)) { NetworkNamespace = place, IsPidItsOwn = Steps is null };
@@ -187,15 +187,16 @@ internal sealed class NetnsWorld : IWorld
     /// <summary>
     /// Lets the nodes resolve each other's names. A failure is only a notice, because most nodes know each other by address.
     /// </summary>
-    private void SetHostNames()
+    private HostNames? SetHostNames()
     {
         try
         {
-            _hostNames = HostNames.SetForThisThread(Endpoints.ToDictionary(endpoint => endpoint.Node, endpoint => endpoint.Address));
+            return HostNames.SetForThisThread(Endpoints.ToDictionary(endpoint => endpoint.Node, endpoint => endpoint.Address));
         }
         catch (KernelException refused)
         {
             _notices.Enqueue($"nodes cannot find each other by name: {refused.Message}");
+            return null;
         }
     }
 

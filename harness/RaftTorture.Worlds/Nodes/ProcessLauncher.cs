@@ -6,39 +6,36 @@ using RaftTorture.Running.Clusters;
 
 namespace RaftTorture.Worlds.Nodes;
 
-/// <summary>Starts all processes from one long-lived thread.</summary>
-/// <remarks>
-/// On Linux, nodes ask to be killed when their parent dies. The kernel takes this as the thread that started them (PR_SET_PDEATHSIG, prctl(2)). A pool thread
-/// may end at any time, which would kill its nodes.
-/// </remarks>
-internal sealed class ProcessLauncher : IDisposable
+/// <summary>Starts the processes of nodes.</summary>
+internal static class ProcessLauncher
 {
-    private readonly BlockingCollection<Action> _actions = [];
-    private readonly Thread _thread;
-
-    public ProcessLauncher()
-    {
-        _thread = new Thread(Work) { IsBackground = true, Name = "node launcher" };
-        _thread.Start();
-    }
-
-    /// <summary>Starts a node with its standard streams redirected.</summary>
+    /// <summary>Starts a node with its standard streams redirected, in its own session, because Ctrl-C is meant for the harness.</summary>
     /// <param name="environment">Additional environment variables.</param>
     /// <param name="directory">The directory in which it starts; null for that of the harness.</param>
+    /// <param name="isTied">
+    /// Whether Linux kills it when the harness ends. .NET starts it from a thread of its own then, so not in the caller's namespaces.
+    /// </param>
     /// <exception cref="ClusterException">The operating system cannot start it.</exception>
-    public async Task<Process> StartAsync(
-        string node, IReadOnlyList<string> command, IEnumerable<KeyValuePair<string, string>> environment, string? directory = null)
+    public static Process Start(
+        string node, IReadOnlyList<string> command, IEnumerable<KeyValuePair<string, string>> environment, string? directory, bool isTied)
     {
         var start = ExternalProgram.StartInfo(command);
         start.WorkingDirectory = directory ?? "";
+        start.StartDetached = !OperatingSystem.IsWindows();
+        if (OperatingSystem.IsLinux())
+            start.KillOnParentExit = isTied;
 
         // The node gets only its standard streams. A file that the harness's caller keeps open would look like the node's own data.
         start.InheritedHandles = [];
         foreach (var (name, value) in environment)
             start.Environment[name] = value;
+
+        // .NET would search the harness's directories and PATH, but a target file may give the node a PATH of its own.
+        if (!command[0].Contains('/') && start.Environment.TryGetValue("PATH", out var path))
+            start.FileName = path!.Split(':').Select(each => Path.Combine(each, command[0])).FirstOrDefault(File.Exists) ?? command[0];
         try
         {
-            return await StartAsync(start);
+            return Process.Start(start)!;
         }
         catch (Exception refused) when (refused is Win32Exception or IOException)
         {
@@ -47,41 +44,41 @@ internal sealed class ProcessLauncher : IDisposable
                 : new ClusterException($"node {node} cannot be started: {refused.Message}; check that {command[0]} can be run", refused);
         }
     }
+}
 
-    /// <exception cref="Win32Exception">The operating system cannot start it.</exception>
-    public Task<Process> StartAsync(ProcessStartInfo start)
+/// <summary>One thread that starts all nodes of a cluster, so that they inherit its namespaces.</summary>
+internal sealed class LauncherThread : TaskScheduler, IDisposable
+{
+    private readonly BlockingCollection<Task> _tasks = [];
+    private readonly Thread _thread;
+
+    public LauncherThread()
     {
-        var started = new TaskCompletionSource<Process>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _actions.Add(() =>
-        {
-            try
-            {
-                started.SetResult(Process.Start(start)!);
-            }
-            catch (Exception refused) when (refused is Win32Exception or IOException)
-            {
-                started.SetException(refused);
-            }
-        });
-        return started.Task;
+        _thread = new Thread(Work) { IsBackground = true, Name = "node launcher" };
+        _thread.Start();
     }
 
-    /// <summary>Runs an action on the thread, to change what later processes inherit from it. The action must not throw.</summary>
-    public void Prepare(Action action) => _actions.Add(action);
+    public Task<T> RunAsync<T>(Func<T> work) =>
+        Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.RunContinuationsAsynchronously, this);
 
-    /// <summary>Ends the thread. On Linux this also kills the processes that are still running.</summary>
     public void Dispose()
     {
-        if (_actions.IsAddingCompleted)
+        if (_tasks.IsAddingCompleted)
             return;
-        _actions.CompleteAdding();
+        _tasks.CompleteAdding();
         _thread.Join();
-        _actions.Dispose();
+        _tasks.Dispose();
     }
+
+    protected override void QueueTask(Task task) => _tasks.Add(task);
+
+    protected override bool TryExecuteTaskInline(Task task, bool taskWasPreviouslyQueued) => false;
+
+    protected override IEnumerable<Task> GetScheduledTasks() => _tasks;
 
     private void Work()
     {
-        foreach (var order in _actions.GetConsumingEnumerable())
-            order();
+        foreach (var task in _tasks.GetConsumingEnumerable())
+            TryExecuteTask(task);
     }
 }

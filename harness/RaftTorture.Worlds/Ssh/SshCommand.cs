@@ -50,23 +50,19 @@ internal static class SshCommand
         "--", host, $"sh -c '{AsRoot}' sh '{script.ReplaceLineEndings(" ")}'",
     ];
 
-    /// <summary>Starts ssh with its standard streams redirected. It ignores Ctrl-C, because the heal that follows needs the host.</summary>
-    /// <remarks>On a shared connection ssh handles Ctrl-C even if that was ignored, so it also leaves the terminal's session.</remarks>
+    /// <summary>Starts ssh with its standard streams redirected. Ctrl-C does not reach it, because the heal needs the host.</summary>
     /// <exception cref="ClusterException">ssh is not installed.</exception>
     public static Process Start(Plan plan, string host, string script)
     {
-        string[] detach = ExternalProgram.Locate("setsid") is { } setsid ? [setsid] : [];
-        string[] ssh = OperatingSystem.IsWindows() ? ["ssh"]
-            : ["sh", "-c", "trap '' INT; exec \"$@\"", "sh", .. detach, ExternalProgram.Locate("ssh") ?? throw Missing(null)];
+        var start = ExternalProgram.StartInfo(["ssh", .. Arguments(plan, host, script)]);
+        start.StartDetached = !OperatingSystem.IsWindows();
         try
         {
-            return Process.Start(ExternalProgram.StartInfo([.. ssh, .. Arguments(plan, host, script)]))!;
+            return Process.Start(start)!;
         }
         catch (Win32Exception missing)
         {
-            throw Missing(missing);
+            throw new ClusterException("ssh is not installed: apt-get install openssh-client", missing);
         }
     }
-
-    private static ClusterException Missing(Exception? inner) => new("ssh is not installed: apt-get install openssh-client", inner);
 }

@@ -44,12 +44,11 @@ internal sealed class PeerProgram(string program, WorkDirectory work, double lim
     {
         try
         {
-            using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!;
-            var line = await process.StandardOutput.ReadToEndAsync();
-            await process.WaitForExitAsync();
-            return process.ExitCode == 0
-                ? JsonSerializer.Deserialize<Answer>(line, Json) ?? throw new JsonException("it printed null")
-                : throw new BenchmarkException($"{program} exited with code {process.ExitCode} on {history}");
+            var result = await Process.RunAndCaptureTextAsync(program, arguments);
+            var code = result.ExitStatus.ExitCode;
+            return code == 0
+                ? JsonSerializer.Deserialize<Answer>(result.StandardOutput, Json) ?? throw new JsonException("it printed null")
+                : throw new BenchmarkException($"{program} exited with code {code} on {history}: {result.StandardError}");
         }
         catch (Exception failure) when (failure is Win32Exception or JsonException)
         {

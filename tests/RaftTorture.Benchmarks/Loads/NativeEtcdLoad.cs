@@ -10,12 +10,10 @@ internal sealed class NativeEtcdLoad(string driver)
 
     public async Task<LoadResult> RunAsync(Load load, IEnumerable<Uri> members)
     {
-        using var process = Process.Start(new ProcessStartInfo(driver, Arguments(load, members)) { RedirectStandardOutput = true })!;
-        var line = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        return process.ExitCode == 0
-            ? JsonSerializer.Deserialize<LoadResult>(line, Json)!
-            : throw new BenchmarkException($"etcd's driver exited with code {process.ExitCode}");
+        var result = await Process.RunAndCaptureTextAsync(driver, Arguments(load, members));
+        return result.ExitStatus.ExitCode == 0
+            ? JsonSerializer.Deserialize<LoadResult>(result.StandardOutput, Json)!
+            : throw new BenchmarkException($"etcd's driver exited with code {result.ExitStatus.ExitCode}: {result.StandardError}");
     }
 
     private static string[] Arguments(Load load, IEnumerable<Uri> members) =>

@@ -9,9 +9,7 @@ internal static class Program
     /// <exception cref="Win32Exception">There is no program of this name.</exception>
     public static async Task<(int Code, string Output)> RunAsync(string name, params string[] arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo(name, arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
-        var said = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        await process.WaitForExitAsync();
-        return (process.ExitCode, said[0]);
+        var result = await Process.RunAndCaptureTextAsync(name, arguments);
+        return (result.ExitStatus.ExitCode, result.StandardOutput);
     }
 }

@@ -24,12 +24,10 @@ public sealed class Arm64Tests
         ];
         var script = Path.GetFullPath("../../run-arm64", Path.GetDirectoryName(source)!);
 
-        using var machine = Process.Start(
-            new ProcessStartInfo(script, arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
-        var output = string.Concat(await Task.WhenAll(machine.StandardOutput.ReadToEndAsync(), machine.StandardError.ReadToEndAsync()));
-        await machine.WaitForExitAsync();
+        var machine = await Process.RunAndCaptureTextAsync(script, arguments);
 
-        Assert.That(machine.ExitCode, Is.Zero, output);
+        var output = machine.StandardOutput + machine.StandardError;
+        Assert.That(machine.ExitStatus.ExitCode, Is.Zero, output);
         Assert.That(output, Does.Contain("skipped: 0"));
     }
 }
