@@ -58,11 +58,8 @@ public sealed record SourceCommit(string Hash, string Root)
         };
         try
         {
-            using var git = Process.Start(start)!;
-            git.BeginErrorReadLine();
-            var output = git.StandardOutput.ReadToEnd();
-            git.WaitForExit();
-            return git.ExitCode == 0 ? output.Trim() : null;
+            var git = Process.RunAndCaptureText(start);
+            return git.ExitStatus.ExitCode == 0 ? git.StandardOutput.Trim() : null;
         }
         catch (Win32Exception)
         {
