@@ -35,7 +35,7 @@ internal static partial class RingVerdict
         var unknown = ring with { Validity = Validity.Unknown };
         return [unknown, .. parts.Where(part => part.Checker != Name).Select(part => IsEffect(part) ? Explain(part) : part)];
 
-        Verdict Explain(Verdict part) => new(part.Checker, Validity.Unknown, $"{ring.Summary}: {part.Summary}");
+        static Verdict Explain(Verdict part) => new(part.Checker, Validity.Unknown, $"after io_uring was refused, {part.Summary}");
     }
 
     private static bool IsEffect(Verdict part) => part is

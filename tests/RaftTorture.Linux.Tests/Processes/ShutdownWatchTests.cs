@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using RaftTorture.Linux.Processes;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 
@@ -10,13 +9,14 @@ namespace RaftTorture.Linux.Tests.Processes;
 [Platform("Linux"), FullTier]
 public sealed class ShutdownWatchTests
 {
+    private const int Unknown = -1;
     private const string Dies = "\"$@\"; exit", DropsCode = "trap : TERM; \"$@\"; exit 0";
 
     [TestCase(Dies, "ctypes.string_at(0)", 128 + 11)]
     [TestCase(DropsCode, "os.abort()", 128 + 6)]
     [TestCase(Dies, "os._exit(3)", 128 + 15)]
     [TestCase(DropsCode, "os._exit(3)", 0)]
-    [TestCase(Dies, "os.kill(os.getpid(), 9)", NodeExit.UnknownCode)]
+    [TestCase(Dies, "os.kill(os.getpid(), 9)", Unknown)]
     public async Task A_crash_of_the_server_replaces_the_exit_code_of_its_script(string script, string handler, int expected)
     {
         Require.Programs("python3");
@@ -32,7 +32,7 @@ public sealed class ShutdownWatchTests
         await node.WaitForExitAsync();
 
         // An older kernel forgets the status as soon as the parent has taken it.
-        var orElse = Environment.OSVersion.Version < new Version(6, 15) ? NodeExit.UnknownCode : expected;
+        var orElse = Environment.OSVersion.Version < new Version(6, 15) ? Unknown : expected;
         Assert.That(await watch.EndAsync(node.Id, node.ExitCode), Is.AnyOf(expected, orElse));
     }
 }
