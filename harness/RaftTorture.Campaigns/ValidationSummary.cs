@@ -1,5 +1,6 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Campaigns.English;
 
@@ -195,7 +196,9 @@ public sealed record ValidationSummary : CampaignSummary
     {
         var rules = Count(Coverage.Rules.Count(rule => rule.HasPassed), "rule");
         var tests = Count(Coverage.PassedTests(Method.Rules, Method.Fuzz, Method.Run, Method.Operations), "test");
-        var skipped = string.Join(", ", Coverage.Skipped.Select(each => each.Method.Word()));
+        var runs = Coverage.ResultsOf(Method.Run).Select(each => each.Conditions).OfType<RunConditions>().ToList();
+        string[] clocks = runs is [] || runs.Exists(run => run.Had.Contains(FaultKind.Clock.Word())) ? [] : ["clock faults"];
+        var skipped = string.Join(", ", Coverage.Skipped.Select(each => each.Method.Word()).Concat(clocks));
         return $"{rules} and {tests} passed{(skipped is "" ? "" : $"; not tested: {skipped}")}";
     }
 }

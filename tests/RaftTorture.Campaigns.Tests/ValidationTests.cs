@@ -347,6 +347,17 @@ public class ValidationTests : ValidationFixture
             Is.EqualTo((Validity.Unknown, "target check failed: no node starts")));
     }
 
+    [TestCase("kill", true)]
+    [TestCase("clock", false)]
+    public async Task A_validation_without_any_clock_fault_says_so(string family, bool saysSo)
+    {
+        var had = new RunConditions([family], []);
+
+        var outcome = await PlayAsync(each => each.Method == Method.Run ? ScriptedPlayer.Valid(each) with { Conditions = had } : null);
+
+        Assert.That((outcome.Validity, outcome.Summary.Contains("clock faults")), Is.EqualTo((Validity.Valid, saysSo)));
+    }
+
     [Test]
     public async Task A_method_that_cannot_run_is_tried_once_and_named()
     {

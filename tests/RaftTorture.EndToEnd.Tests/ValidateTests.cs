@@ -57,7 +57,7 @@ public class ValidateTests : SweepFixture
         var (exitCode, output, error) = await rest.EndAsync();
 
         Assert.That((interrupted.ExitCode, exitCode), Is.EqualTo((ExitCode.Unknown, ExitCode.Valid)), output + error);
-        Assert.That(output, Does.Match(@"no finding; [1-9]\d rules and [1-9][\d,]* tests passed\n"));
+        Assert.That(output, Does.Match(@"no finding; [1-9]\d rules and [1-9][\d,]* tests passed; not tested: clock faults\n"));
         Assert.That(File.ReadAllLines(trend), Has.Length.EqualTo(2));
     }
 
