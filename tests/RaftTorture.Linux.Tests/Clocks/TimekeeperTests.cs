@@ -47,6 +47,14 @@ public sealed class TimekeeperTests
     public void The_tracer_works_on_this_machine() => Assert.That(Timekeeper.WhyMissing, Is.Null);
 
     [Test]
+    public void A_script_is_not_idle_while_it_reaps_its_children()
+    {
+        Start("os.system('for i in $(seq 60); do x=$(echo $(/bin/true) | cat); done'); note('done')");
+
+        Assert.That(Notes(), Is.EqualTo(["done"]));
+    }
+
+    [Test]
     public void The_program_gets_every_environment_variable()
     {
         var command = _keeper.Command(["env"], Timekeeper.OffsetOfNow());

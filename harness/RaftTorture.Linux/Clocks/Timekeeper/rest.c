@@ -29,9 +29,12 @@ i64 processor_ns(void) {
     return sum;
 }
 
-/* Returns "running", or the number of its call and the arguments: "202 0x7f3a5c 0x80 ...". The caller has called processor_ns. */
+/*
+ * Returns "running", or the number of its call and the arguments: "202 0x7f3a5c 0x80 ...". The caller has called processor_ns.
+ * That of a main thread is always read again: a shell has the state S while it reaps a child, and its processor time lags while it runs.
+ */
 const char *current_call(struct thread *t) {
-    if (*t->call && *t->call != 'r') return t->call;
+    if (*t->call && *t->call != 'r' && t->id != t->process) return t->call;
     i64 length = CALL(pread64, t->syscall, t->call, sizeof t->call - 1, 0);
     t->call[length > 0 ? length : 0] = 0;
     return t->call;
