@@ -46,7 +46,6 @@ internal static class FirewallText
             $"add chain {drops} judge",
             .. Spare(drops, host),
             CountNodePackets(drops, "ip saddr . ip daddr @cut"),
-            CountNodePackets(drops, "ip saddr . ip daddr @cut_copies"),
             CountNodePackets(drops, "ip saddr . ip daddr . tcp dport @cut_requests"),
             $"add rule {drops} judge ip saddr . ip daddr @cut counter drop comment \"{PacketsRule}\"",
             $"add rule {drops} judge ip saddr . ip daddr . tcp dport @cut_requests counter drop comment \"{RequestsRule}\"",
@@ -66,6 +65,7 @@ internal static class FirewallText
         $"add chain ip {table} judge {{ type filter hook {(host is null ? "forward" : "input")} priority {BeforeQueue}; policy accept; }}",
         .. Spare($"ip {table}", host),
         .. host is null ? [] : (string[])[$"add rule ip {table} judge tcp flags & rst == rst accept"],
+        CountNodePackets($"ip {table}", "ip saddr . ip daddr @cut_resets"),
         $"add rule ip {table} judge ip saddr . ip daddr @cut_resets meta l4proto tcp reject with tcp reset",
         $"add rule ip {table} judge ip saddr . ip daddr @cut_resets drop",
     ]);
@@ -91,7 +91,7 @@ internal static class FirewallText
         $"list set {DropFamily(host)} {table} cut_requests",
         $"list set {DropFamily(host)} {table} cut_copies",
         $"list chain {DropFamily(host)} {table} judge",
-        .. hasResets ? [$"list set ip {table} cut_resets"] : Array.Empty<string>(),
+        .. hasResets ? [$"list set ip {table} cut_resets", $"list chain ip {table} judge"] : Array.Empty<string>(),
     ];
 
     /// <summary>Lists all sets of a family. This works even if there are none.</summary>
