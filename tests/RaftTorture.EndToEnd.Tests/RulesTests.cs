@@ -38,6 +38,33 @@ public class RulesTests : SweepFixture
         Assert.That(File.ReadAllText(Path.Combine(trial, "nodes", "n1", "node.log")), Does.Not.Contain("raft-torture move"));
     }
 
+    [Test]
+    public async Task A_node_that_aborts_because_io_uring_is_refused_is_not_tested()
+    {
+        const string ring = "(c := __import__('ctypes')).CDLL(None).syscall(425, 4, c.create_string_buffer(120))";
+        var system = TinyRaft(("self.file.truncate(whole)", $"self.file.truncate(whole); whole and {ring} < 0 and os._exit(1)"));
+        using var run = Rules("--system", system, "--rule", "durable-term");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That((exitCode, output.Contains("io_uring")), Is.EqualTo((2, true)), output + error);
+    }
+
+    [Test]
+    public async Task A_vote_in_a_closed_file_outside_the_data_directory_is_not_tested()
+    {
+        Need.LoopDisks();
+        var file = $"f'{Folder}/{{os.getcwd().replace(os.sep, str())}}.vote'";
+        var system = TinyRaft(
+            ("self.file.truncate(whole)", $"self.file.truncate(whole); whole and open({file}).read()"),
+            ("def write(self, record):", $"def write(self, record):\n        open({file}, 'w').write(str(self.vote))"));
+        using var run = Rules("--system", system, "--rule", "durable-vote");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That((exitCode, output.Contains(".vote")), Is.EqualTo((2, true)), output + error);
+    }
+
     /// <remarks>CI has etcd 3.4.23 of Debian 12. The bug was fixed in 2026.</remarks>
     [Test, Slow]
     public async Task A_read_that_a_follower_of_etcd_retries_confirms_a_deposed_leader()

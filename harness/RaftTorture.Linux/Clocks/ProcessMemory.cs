@@ -43,7 +43,7 @@ internal sealed class ProcessMemory : IDisposable
             throw new KernelException($"only {written} of {bytes.Length} bytes of process {_pid} could be written");
     }
 
-    /// <summary>Writes through <c>writer.c</c>, because from Linux 7.1 only the tracer of a process may write its read-only pages.</summary>
+    /// <summary>Writes through <c>writer.c</c>, because from Linux 7.1 only a tracer may write to read-only pages.</summary>
     public void WriteAsTracer(long address, byte[] bytes)
     {
         var wasStopped = ProcStat.Read(_pid) is { IsStopped: true };

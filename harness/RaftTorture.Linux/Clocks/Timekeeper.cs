@@ -100,7 +100,8 @@ internal sealed class Timekeeper : IDisposable
     {
         const int idBytes = 2 * sizeof(long);
         var table = File.Exists(OutsideTableOf(callLog)) ? File.ReadAllBytes(OutsideTableOf(callLog)) : [];
-        return table.Chunk(idBytes + PathBytes).Select(entry => ReadText(entry.AsSpan(idBytes))).Where(path => path != "");
+        var entries = table.Chunk(idBytes + PathBytes).Take(table.Length / (idBytes + PathBytes)); // The last may be half written.
+        return entries.Select(entry => ReadText(entry.AsSpan(idBytes))).Where(path => path != "");
     }
 
     /// <summary>The command that starts a program under this timekeeper, in the network namespace of this process.</summary>

@@ -58,7 +58,7 @@ internal sealed class ShutdownWatch : IAsyncDisposable
         _watches[pid] = WatchAsync(pid, Task.WhenAny(Task.Delay(timeout, cancellation), Task.Delay(timeout, _disposed.Token)));
 
     /// <summary>Waits for the descendants of a process that has exited with this code, if its shutdown is being watched.</summary>
-    /// <returns>The code of a crash among them, <see cref="NodeExit.UnknownCode"/> if a server's end was not seen, or else its own.</returns>
+    /// <returns>The code of a crash among them, <see cref="NodeExit.UnknownCode"/> if a server's end was unseen, or its own.</returns>
     public async Task<int> EndAsync(int pid, int code)
     {
         var watched = _watches.TryRemove(pid, out var watch) ? await watch : null;

@@ -85,7 +85,8 @@ public sealed record RuleOutcome(RuleState State, string Why)
         if (trial.Validity != Validity.Unknown)
             return null;
         var undecided = trial.Parts.Where(part => part is { Validity: Validity.Unknown, WhyUntested: null })
-            .FirstOrDefault(part => part.Checker is LivenessVerdict.Name or ProcessesVerdict.Name or PartitionVerdict.Name or "linearizable");
+            .FirstOrDefault(part =>
+                part.Checker is LivenessVerdict.Name or ProcessesVerdict.Name or PartitionVerdict.Name or "linearizable");
         return result?.WhyInconclusive ?? (isCutShort ? null : undecided?.Summary);
     }
 
