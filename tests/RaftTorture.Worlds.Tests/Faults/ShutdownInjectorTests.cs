@@ -18,7 +18,7 @@ public sealed class ShutdownInjectorTests
     {
         var node = new PaperNode();
         node.Process.StopSettings = new() { GivenStopSignal = ofContainer, StopTimeoutSeconds = 1 };
-        await using var kernel = new ScriptedKernel(_ => new ProcessReading(IsAlive: true, false));
+        await using var kernel = new ScriptedKernel(request => request is LookAtProcess ? new ProcessReading(true, false) : null);
 
         var effect = await new ShutdownInjector(kernel, new() { GivenStopSignal = ofFile }).StopAsync(node, CancellationToken.None);
 
