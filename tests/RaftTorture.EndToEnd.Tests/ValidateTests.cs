@@ -36,7 +36,7 @@ public class ValidateTests : SweepFixture
         var (exitCode, output, error) = await run.EndAsync(TimeSpan.FromMinutes(15));
 
         Assert.That(exitCode, Is.EqualTo(ExitCode.Valid), output + error);
-        Assert.That(output, Does.Match(@"no finding; [1-9]\d rules and [1-9][\d,]* tests passed\n"));
+        Assert.That(output, Does.Match(@"no finding; [1-9]\d rules and [1-9][\d,]* tests passed; not tested: clock faults\n"));
         Assert.That(File.ReadAllLines(trend), Has.Length.EqualTo(2));
     }
 
