@@ -1,15 +1,20 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using RaftTorture.Reporting.Markup;
+using System.Text.RegularExpressions;
+using RaftTorture.Reporting.Messages.Encodings;
 using RaftTorture.Reporting.Messages.Protocols;
 using RaftTorture.Scenarios.Masking;
 
 namespace RaftTorture.Reporting.Messages;
 
-/// <summary>Copies the fields of a message for a report, without credentials and within a limited size.</summary>
-internal sealed class MessageContent
+/// <summary>Copies what Raft needs of a message for a report, within a limited size.</summary>
+/// <remarks>A secret can have any name and encoding, and reports are uploaded. So a value is omitted unless it is known to be none.</remarks>
+internal sealed partial class MessageContent
 {
-    private const int MaxChars = 8_000, MaxTextChars = 600, MaxDepth = 16;
+    private const int MaxChars = 8_000, MaxNameChars = 40, MaxDepth = 16;
+
+    /// <summary>A longer list of plain values may be the bytes of a secret, as Rust writes them in JSON.</summary>
+    private const int MaxPlainItems = 5;
 
     /// <summary>An object always keeps this many fields, so that a long list of entries does not hide the commit index after it.</summary>
     private const int MinFields = 20;
@@ -20,28 +25,48 @@ internal sealed class MessageContent
     public static JsonElement? Create(WireMessage message)
     {
         var copier = new MessageContent();
-        var (content, headers) = (copier.Copy(message.Body, depth: 0), new JsonObject());
+        var content = copier.Copy("", message.Body, depth: 0);
+        var headers = new JsonObject();
         foreach (var (name, value) in message.Headers)
-            headers[Shorten(name)] = Credentials.IsHeader(name) && name != ":authority" ? Credentials.Omitted : Shorten(value);
+            headers[ShowName(name)] = Show(name, value) ?? Credentials.Omitted;
         if (headers.Count > 0)
             content = new JsonObject { ["body"] = content, ["headers"] = headers };
-        else if (message.Error is { Length: > 0 } error)
-            content = new JsonObject { ["error"] = Shorten(error), ["body"] = content };
+        else if (message.Error is { } error)
+            content = new JsonObject { ["error"] = error, ["body"] = content };
         return content is null ? null : JsonElement.Parse(content.ToJsonString());
     }
 
-    public static string Shorten(string text) => Credentials.CutAtFirst(VisibleText.Of(text, MaxTextChars));
+    /// <summary>Cuts the name of a message or a field before its first word that may be generated, as in a path or a map.</summary>
+    public static string ShowName(string name)
+    {
+        var words = Words().Match(name).Value;
+        var shown = Secrets.Known.OmitLearned(words);
+        return shown.Length > MaxNameChars ? $"{shown[..MaxNameChars]}…" : words == name ? shown : $"{shown}…";
+    }
 
-    private JsonNode? Copy(JsonNode? value, int depth)
+    /// <summary>Returns a field's value if it is short, an address, a message type, or a number of Raft; otherwise null.</summary>
+    public static string? Show(string field, string value)
+    {
+        if (Credentials.IsField(field))
+            return null;
+        if (MessageLabel.TypeName().IsMatch(field))
+            return ShowName(value);
+        var isRaftNumber = Number().IsMatch(value) && (MessageLabel.RaftName().IsMatch(field) || MemberName().IsMatch(field));
+        return isRaftNumber || ShortOrAddress().IsMatch(value) || value == Bytes.NotDecoded ? value : null;
+    }
+
+    private JsonNode? Copy(string field, JsonNode? value, int depth)
     {
         _chars += 2 * depth; // The page indents it.
         return value switch
         {
             null => null,
+            _ when Credentials.IsField(field) => Credentials.Omitted,
             JsonObject or JsonArray when depth > MaxDepth || _chars > 2 * MaxChars => "…",
             JsonObject fields => CopyFields(fields, depth + 1),
-            JsonArray items => CopyItems(items, depth + 1),
-            _ => CopyText($"{value}") is var text && text == $"{value}" ? value.DeepClone() : text,
+            JsonArray items when depth > 0 && items.Count(item => item is JsonValue) > MaxPlainItems => Credentials.Omitted,
+            JsonArray items => CopyItems(field, items, depth + 1),
+            _ => Count(Show(field, $"{value}") ?? Credentials.Omitted) is var text && text == $"{value}" ? value.DeepClone() : text,
         };
     }
 
@@ -49,24 +74,35 @@ internal sealed class MessageContent
     {
         var copy = new JsonObject();
         foreach (var (name, value) in fields.TakeWhile((_, n) => n < MinFields || _chars < MaxChars))
-            copy[CopyText(name)] = Credentials.IsField(name) ? Credentials.Omitted : Copy(value, depth);
+            copy[Count(ShowName(name))] = Copy(name, value, depth);
         if (copy.Count < fields.Count)
             copy["…"] = $"{fields.Count - copy.Count:N0} more";
         return copy;
     }
 
-    private JsonArray CopyItems(JsonArray items, int depth)
+    private JsonArray CopyItems(string field, JsonArray items, int depth)
     {
-        var copy = new JsonArray([.. items.TakeWhile(_ => _chars < MaxChars).Select(item => Copy(item, depth))]);
+        var copy = new JsonArray([.. items.TakeWhile(_ => _chars < MaxChars).Select(item => Copy(field, item, depth))]);
         if (copy.Count < items.Count)
             copy.Add((JsonNode)$"… {items.Count - copy.Count:N0} more");
         return copy;
     }
 
-    private string CopyText(string text)
+    private string Count(string text)
     {
-        var copy = Shorten(text);
-        _chars += copy.Length;
-        return copy;
+        _chars += text.Length;
+        return text;
     }
+
+    [GeneratedRegex(@"^([-_./:@$ ]|([A-Za-z]+(V\d)?|[A-Za-z]?\d{1,5})(?![A-Za-z0-9]))*", RegexOptions.ExplicitCapture)]
+    private static partial Regex Words();
+
+    [GeneratedRegex(@"^-?\d{1,20}\z")]
+    private static partial Regex Number();
+
+    [GeneratedRegex("^(id|from|to|voters|learners)$|leader|candidate|(node|server|member|peer)_?id", RegexOptions.IgnoreCase)]
+    private static partial Regex MemberName();
+
+    [GeneratedRegex(@"^([A-Za-z0-9_.-]{0,5}|(https?://)?(\d{1,3}(\.\d{1,3}){3}|n\d{1,3})(:\d{1,5})?)\z", RegexOptions.ExplicitCapture)]
+    private static partial Regex ShortOrAddress();
 }

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Messages.Encodings;
 using RaftTorture.Reporting.Messages.Protocols;
 using RaftTorture.Scenarios.Masking;
@@ -12,9 +11,7 @@ namespace RaftTorture.Reporting.Messages;
 /// <summary>Chooses the name and the fields that stand for a message on its arrow.</summary>
 internal static partial class MessageLabel
 {
-    public const int PreviewBytes = 24;
-
-    private const int MaxFields = 7, MaxNameChars = 40, MaxValueChars = 24, MaxErrorChars = 80, MaxDepth = 3;
+    private const int MaxFields = 7, MaxDepth = 3;
 
     /// <summary>Finds the name in the protocol, in a field such as <c>type</c>, or in the key of a lone object.</summary>
     /// <returns>Empty if there is none.</returns>
@@ -23,42 +20,31 @@ internal static partial class MessageLabel
         var type = FieldsOf(message.Body).Find(field => TypeName().IsMatch(field.Name) && IsText(field.Value));
         var wrapper = message.Body is JsonObject { Count: 1 } body && body.GetAt(0) is (var key, JsonObject) ? key : null;
         var isNamedByRequest = message.Kind == PeerMessageKind.Reply;
-        return VisibleText.Of(message.Name ?? (isNamedByRequest ? null : type?.Value.ToString() ?? wrapper), MaxNameChars);
+        return MessageContent.ShowName(message.Name ?? (isNamedByRequest ? null : type?.Value.ToString() ?? wrapper) ?? "");
     }
 
     /// <summary>Lists the fields that look like Raft's own, with the term first. A message without any lists its first fields.</summary>
     public static string MainFields(WireMessage message, string name)
     {
-        if (message.Error is { Length: > 0 } error)
-            return $"error={Quote(error, MaxErrorChars)}";
-        var headers = message.Headers.Where(header => !Credentials.IsHeader(header.Name) && RaftName().IsMatch(header.Name));
+        if (message.Error is { } error)
+            return $"error=\"{error}\"";
+        var headers = message.Headers.Where(header => RaftName().IsMatch(header.Name));
         List<Field> fields = [.. FieldsOf(message.Body), .. headers.Select(header => new Field([header.Name], header.Value))];
-        fields.RemoveAll(field => IsText(field.Value) && ($"{field.Value}" == "" || $"{field.Value}" == name));
+        fields.RemoveAll(field => field.Shown is null or "" || (IsText(field.Value) && field.Shown == name));
         if (fields is [] && message.Body is JsonValue body)
-            return message.IsUndecoded ? Bytes.NotDecoded : Quote($"{body}", MaxNameChars);
+            return MessageContent.Show("", $"{body}") ?? Credentials.Omitted;
         if (fields.Exists(field => RaftName().IsMatch(field.Name)))
             fields = fields.FindAll(IsMain);
         var kept = fields.OrderByDescending(field => (field.Importance, IsTerm(field.Name))).Take(MaxFields);
-        var shown = fields.Intersect(kept).Select(field => (Name: UniqueName(field, fields), field.Value))
+        var shown = fields.Intersect(kept).Select(field => (Name: UniqueName(field, fields), field.Shown))
             .OrderBy(field => !IsTerm(field.Name))
-            .Select(field => $"{VisibleText.Of(field.Name, MaxNameChars)}={Format(field.Value)}");
+            .Select(field => $"{MessageContent.ShowName(field.Name)}={field.Shown}");
         return string.Join(' ', fields.Count > MaxFields ? shown.Append("…") : shown);
 
         static bool IsTerm(string name) => name.Equals("term", StringComparison.OrdinalIgnoreCase);
 
         static bool IsMain(Field field) => RaftName().IsMatch(field.Name) || TypeName().IsMatch(field.Name)
             || field.Value.GetValueKind() is JsonValueKind.True or JsonValueKind.Array;
-    }
-
-    /// <summary>Shows the start of bytes that were not decoded: as text, or else in hexadecimal.</summary>
-    public static string Preview(ReadOnlySpan<byte> start, long length)
-    {
-        var isText = Bytes.IsText(start);
-        var shown = start[..Math.Min(start.Length, isText ? PreviewBytes : PreviewBytes / 2)];
-        var more = shown.Length < length ? "…" : "";
-        return isText
-            ? Quote(Bytes.ToText(shown).ReplaceLineEndings(" ") + more, MaxErrorChars)
-            : string.Join(' ', shown.ToArray().Select(each => $"{each:x2}")) + more;
     }
 
     /// <summary>
@@ -95,29 +81,15 @@ internal static partial class MessageLabel
         return string.Join('.', field.Path[..^1].Where((_, level) => forks.Contains(level)).Append(field.Name));
     }
 
-    private static string Format(JsonNode value) => value switch
-    {
-        JsonArray { Count: 0 } => "[]",
-        JsonArray items => $"[{items.Count}×]",
-        _ when PlainValue().IsMatch($"{value}") => VisibleText.Of(MessageContent.Shorten($"{value}"), MaxValueChars),
-        _ => Quote($"{value}", MaxValueChars),
-    };
-
-    private static string Quote(string text, int maxChars) =>
-        $"\"{VisibleText.Of(MessageContent.Shorten(text), maxChars).Replace('"', '\'')}\"";
-
     private static bool IsText(JsonNode value) => value.GetValueKind() == JsonValueKind.String;
 
     [GeneratedRegex(@"^[_@$]?((msg|message|rpc)_?)?(type|kind|method|rpc)$", RegexOptions.IgnoreCase)]
-    private static partial Regex TypeName();
+    public static partial Regex TypeName();
 
     [GeneratedRegex(
         "term|epoch|index|idx|last|prev|next|match|commit|entr|grant|vote|success|reject|accepted|^ok$|conflict|offset|done|err",
         RegexOptions.IgnoreCase)]
-    private static partial Regex RaftName();
-
-    [GeneratedRegex(@"^[\w.+-]+\z")]
-    private static partial Regex PlainValue();
+    public static partial Regex RaftName();
 
     [GeneratedRegex("""(?<==)("[^"]*"|[^\s"]*[0-9]\S*)""")]
     private static partial Regex VaryingValue();
@@ -126,6 +98,14 @@ internal static partial class MessageLabel
     private sealed record Field(string[] Path, JsonNode Value)
     {
         public string Name => Path[^1];
+
+        /// <summary>Null if the value is omitted.</summary>
+        public string? Shown => Value switch
+        {
+            JsonArray { Count: 0 } => "[]",
+            JsonArray items => $"[{items.Count}×]",
+            _ => MessageContent.Show(Name, $"{Value}"),
+        };
 
         /// <summary>Zeros are cut first, because one struct for all messages has many unused fields. A false may be a refusal.</summary>
         public int Importance => !Bytes.IsZero(Value) ? 2 : Value.GetValueKind() == JsonValueKind.False ? 1 : 0;

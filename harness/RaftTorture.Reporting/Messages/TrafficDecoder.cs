@@ -43,9 +43,8 @@ internal sealed class TrafficDecoder(TrafficCapture capture, ImmutableArray<byte
                 var messages = ReadMessages(reader, own, requests);
                 foreach (var move in own)
                 {
-                    // A preview of broken HTTP could begin in the middle of an authentication header.
                     var decoded = MessagesOf(move, messages);
-                    found[move] = decoded is [] && reader is not (Http1Reader or Http2Reader) ? Preview(move, stream) : decoded;
+                    found[move] = decoded is [] && reader is not (Http1Reader or Http2Reader) ? Undecoded(move, stream) : decoded;
                 }
             }
         }
@@ -109,14 +108,12 @@ internal sealed class TrafficDecoder(TrafficCapture capture, ImmutableArray<byte
         return [.. shown is [] ? whole.DistinctBy(message => message.Name) : shown];
     }
 
-    private static PeerMessage[] Preview(LockstepMove move, CapturedStream stream)
+    private static PeerMessage[] Undecoded(LockstepMove move, CapturedStream stream)
     {
-        var (bytes, length) = (stream.ReadAt(move.Offset), move.Amount!.Value);
         if (stream.NextBurstAfter(move.Offset - 1) != move.Offset)
             return [];
         var name = stream.ReadAt(0).Span is [0x16, 0x03, <= 0x04, ..] ? "TLS" : ""; // These bytes begin a TLS handshake.
-        var start = bytes.Span[..(int)Math.Min(Math.Min(bytes.Length, length), MessageLabel.PreviewBytes)];
-        return [new(PeerMessageKind.Undecoded, move.Offset, length, name, MessageLabel.Preview(start, length))];
+        return [new(PeerMessageKind.Undecoded, move.Offset, move.Amount!.Value, name, Bytes.NotDecoded)];
     }
 
     /// <summary>Makes a binary search stop before the first message that ends after an offset.</summary>

@@ -3,10 +3,10 @@ using System.Text.Json.Serialization;
 
 namespace RaftTorture.Scenarios.Plans;
 
-/// <summary>A message from one node to another, as a report shows it. Credentials are omitted, and long values are shortened.</summary>
+/// <summary>A message from one node to another, as a report shows it. Values that Raft does not need are omitted.</summary>
 /// <param name="Offset">Where it begins in the bytes that its sender wrote to the connection.</param>
 /// <param name="Name">Such as <c>RequestVote</c> or <c>RequestVote reply</c>; empty if the message has none.</param>
-/// <param name="Fields">Its main fields, such as <c>term=3 lastLogIndex=7</c>, or a preview of bytes that were not decoded.</param>
+/// <param name="Fields">Its main fields, such as <c>term=3 lastLogIndex=7</c>.</param>
 public sealed record PeerMessage(PeerMessageKind Kind, long Offset, long Bytes, string Name, string Fields)
 {
     /// <summary>The number that a request shares with its reply on the same connection; null if that is not known.</summary>
@@ -17,7 +17,7 @@ public sealed record PeerMessage(PeerMessageKind Kind, long Offset, long Bytes, 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPartial { get; init; }
 
-    /// <summary>All of its fields as JSON, whatever its encoding was.</summary>
+    /// <summary>Its fields as JSON, whatever its encoding was.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JsonElement? Content { get; init; }
 

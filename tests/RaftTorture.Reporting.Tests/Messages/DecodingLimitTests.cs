@@ -88,7 +88,7 @@ public class DecodingLimitTests
 
     [TestCase("[", "]")]
     [TestCase("\u0081\u00a1a", "\0")]
-    public void Deep_nesting_falls_back_to_a_preview(string open, string close)
+    public void Deep_nesting_is_not_decoded(string open, string close)
     {
         var nested = string.Concat([.. Enumerable.Repeat(open, 100_000), .. Enumerable.Repeat(close, 100_000)]);
 

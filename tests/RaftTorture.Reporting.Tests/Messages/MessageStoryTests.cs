@@ -75,7 +75,7 @@ public class MessageStoryTests
     }
 
     [Test]
-    public void A_payload_is_escaped()
+    public void Markup_in_a_payload_does_not_reach_the_page()
     {
         const string hostile = @"</pre><img>\u001b\u202e";
         var moves = new ScriptedConnection().Send($$"""{"type":"{{hostile}}","{{hostile}}":"{{hostile}}!"}""", "<img>").Decode();
@@ -83,7 +83,7 @@ public class MessageStoryTests
 
         var page = HtmlReport.Render(trial);
 
-        Assert.That(page, Does.Contain("&lt;img&gt;").And.Not.Contain("<img>"));
+        Assert.That(page, Does.Not.Contain("<img>"));
         Assert.That(string.Concat([page, .. Story.Sentences(trial)]).Intersect("\u001b\u202e"), Is.Empty);
     }
 

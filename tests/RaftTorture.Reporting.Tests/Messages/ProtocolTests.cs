@@ -62,14 +62,14 @@ public class ProtocolTests
     [Test]
     public void The_calls_of_hashicorp_raft_are_named_and_snapshot_data_is_skipped() => Assert.That(Hashicorp().Labels, Is.EqualTo([
         "InstallSnapshot Term=2", "RequestVote Term=3 LastLogIndex=7",
-        "InstallSnapshot reply error=\"disk full\"", "RequestVote reply Term=3 Granted=false",
+        "InstallSnapshot reply error=\"(omitted)\"", "RequestVote reply Term=3 Granted=false",
     ]));
 
     [Test]
     public void Net_rpc_shows_the_zero_values_that_gob_leaves_out() => Assert.That(GoRpc().Labels, Is.EqualTo([
         "RequestVote Term=3 LastLogIndex=700 LastLogTerm=0", "AppendEntries PrevLogIndex=-1 Entries=[3×] Pair=[2×] LeaderCommit=9",
         "RequestVote Term=4 LastLogIndex=701 LastLogTerm=3", "RequestVote reply Term=3 VoteGranted=false",
-        "AppendEntries reply error=\"stopped\"",
+        "AppendEntries reply error=\"(omitted)\"",
     ]));
 
     [Test]
@@ -85,8 +85,8 @@ public class ProtocolTests
 
     [Test]
     public void Without_a_schema_gRPC_shows_field_numbers() => Assert.That(Grpc([]).Labels, Is.EqualTo([
-        "RequestVote 1=3 2=n1 3=7", @"AppendEntries 1.1=1 2=""\x01\x04""", "RequestVote 1=4", "RequestVote reply 1=4",
-        "AppendEntries reply error=\"gRPC status 14 shutting down\"",
+        "RequestVote 1=3 2=n1 3=7", "AppendEntries 1.1=1", "RequestVote 1=4", "RequestVote reply 1=4",
+        "AppendEntries reply error=\"gRPC status 14\"",
     ]));
 
     [Test]
@@ -130,10 +130,10 @@ public class ProtocolTests
             moves.Select(move => move.Messages!.Select(each => each.IsPartial)), Is.EqualTo((bool[][])[[true], [false, true], [false]]));
     }
 
-    [TestCase("\u0016\u0003\u0001\u0002\0abcdefghijklmnop", "TLS 16 03 01 02 00 61 62 63 64 65 66 67…")]
-    [TestCase("\0\0\0\u0003\u0090\0\0", "00 00 00 03 90 00 00")]
-    [TestCase("VOTE 3 7", "\"VOTE 3 7\"")]
-    public void Traffic_of_an_unknown_protocol_is_shown_as_a_preview_of_its_bytes(string bytes, string label) => Assert.That(
+    [TestCase("\u0016\u0003\u0001\u0002\0abcdefghijklmnop", "TLS (not decoded)")]
+    [TestCase("\0\0\0\u0003\u0090\0\0", "(not decoded)")]
+    [TestCase("VOTE 3 7", "(not decoded)")]
+    public void Traffic_of_an_unknown_protocol_shows_none_of_its_bytes(string bytes, string label) => Assert.That(
         new ScriptedConnection().Send(bytes).Messages.Select(each => (each.Kind, each.Summary)),
         Is.EqualTo([(PeerMessageKind.Undecoded, label)]));
 
@@ -181,34 +181,40 @@ public class ProtocolTests
         [Values("key", "bypass", "passive", "PASSED", "start_key")] string name) =>
         Assert.That(Stored(name, "x"), Is.EqualTo(($"{name}=x", "x")));
 
-    [TestCase("{'token': 'x'}", "{'token':(omitted)")]
-    [TestCase("<name>pwd</name><value>x</value>", "<name>pwd<(omitted)")]
-    [TestCase("<password>x</password>", "<password>(omitted)")]
-    [TestCase("eyJwYXNzd29yZCI6IngifQ==", "(omitted)")]
-    [TestCase("eyJwYXNzd29yZCI6Inh5eiJ9", "(omitted)")]
-    [TestCase("eyJrZXkiOiJ4In0=", "eyJrZXkiOiJ4In0=")]
-    public void A_credential_within_text_or_Base64_is_omitted(string text, string shown)
-    {
-        var (label, content) = Stored("data", text);
+    [TestCase("""{"term":3,"cluster":"§"}""")]
+    [TestCase("""{"term":3,"vote":"§"}""", Description = "under a name of Raft")]
+    [TestCase("""{"term":3,"sessions":{"§":true}}""")]
+    [TestCase("""{"type":"§"}""")]
+    [TestCase("POST /raft/§/vote HTTP/1.1\r\nX-Proof: §\r\nContent-Length: 12\r\n\r\n§")]
+    [TestCase("HELLO §\r\n")]
+    public void A_secret_is_omitted_whatever_its_name_and_place(string message) =>
+        Assert.That(StoredOf(new ScriptedConnection().Send(message.Replace("§", "madeup7Qx9Lm"))), Does.Not.Contain("madeup"));
 
-        Assert.That((label.Replace("\"", ""), content), Is.EqualTo(($"data={shown}", shown)));
+    [TestCase("\"bWFkZXVwc2VjcmV0\"")]
+    [TestCase("\"correct horse\"")]
+    [TestCase("[109,97,100,101,117,112]")]
+    [TestCase("8164729305518274")]
+    public void A_secret_is_omitted_whatever_its_encoding(string json) => Assert.That(
+        $"{new ScriptedConnection().Send($$"""{"proof":{{json}}}""").Messages.Single().Content}", Is.EqualTo("""{"proof":"(omitted)"}"""));
+
+    [Test]
+    public void What_Raft_needs_is_kept()
+    {
+        const string append = """{"type":"AppendEntries","term":1234567,"from":"10.0.0.1:80","to":"n2","done":true,"voters":[1,2,3]}""";
+
+        Assert.That($"{new ScriptedConnection().Send(append).Messages.Single().Content}", Is.EqualTo(append));
     }
 
     [Test]
-    public void Credentials_are_omitted_from_the_decoded_messages_of_every_protocol()
+    public void Credentials_are_omitted_from_the_headers_of_both_versions_of_HTTP()
     {
-        ScriptedConnection[] connections =
-        [
-            Http(), Grpc([]), new ScriptedConnection().Send("AUTH hunter2\r\n"),
-            new ScriptedConnection().Send("""{"password":"hunter2","auth":{"last":"hunter2"},"url":"http://u:hunter2@longer-host-name"}"""),
-            Http().Send("POST / HTTP/1.1\r\nAuthorization: ", "hunter2\r\n"),
-        ];
+        ScriptedConnection[] connections = [Http(), Grpc([]), Http().Send("POST / HTTP/1.1\r\nAuthorization: ", "hunter2\r\n")];
 
-        var stored = connections.Select(connection => JsonSerializer.Serialize(connection.Decode()));
-
-        Assert.That(stored, Has.None.Contains("hunter2").And.All.Contains("(omitted)"));
+        Assert.That(connections.Select(StoredOf), Has.None.Contains("hunter2").And.All.Contains("(omitted)"));
         Assert.That(new HpackDecoder().Decode(RequestHeaders[0]), Does.Contain(("authorization", "Basic hunter2")));
     }
+
+    private static string StoredOf(ScriptedConnection connection) => JsonSerializer.Serialize(connection.Decode());
 
     private static (string Label, string Content) Stored(string name, string value)
     {

@@ -20,7 +20,7 @@ internal sealed class GoRpcReader(CapturedStream stream) : ProtocolReader(stream
             return [new(PeerMessageKind.Message, start, Stream.Position, type, header)];
         var body = Malformed.OrNull(() => _gob.Read().Value) ?? Bytes.NotDecoded;
         var kind = header.ContainsKey("Error") ? PeerMessageKind.Reply : PeerMessageKind.Message;
-        return [new(kind, start, Stream.Position, $"{method}".Split('.')[^1], body) { Call = call, Error = header["Error"]?.ToString() }];
+        return [new(kind, start, Stream.Position, $"{method}".Split('.')[^1], body) { Call = call, Error = ErrorOf(header["Error"]) }];
     }
 
     /// <summary>The length of the line with which each side of <c>rpc.DialHTTP</c> begins; null if there is none.</summary>

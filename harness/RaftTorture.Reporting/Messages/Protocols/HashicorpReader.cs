@@ -23,7 +23,7 @@ internal sealed class HashicorpReader(CapturedStream stream) : ProtocolReader(st
         if (ReadValue() is not JsonObject body || !body.ContainsKey("ProtocolVersion"))
             return null;
         if (!Stream.IsFromCaller)
-            return [new(PeerMessageKind.Reply, start, Stream.Position, null, body) { Call = NextCall(), Error = first?.ToString() }];
+            return [new(PeerMessageKind.Reply, start, Stream.Position, null, body) { Call = NextCall(), Error = ErrorOf(first) }];
         if (!int.TryParse($"{first}", out var number) || Methods.ElementAtOrDefault(number) is not { } method)
             return null;
         if (method == InstallSnapshot && long.TryParse($"{body["Size"]}", out var snapshotBytes))

@@ -90,8 +90,7 @@ internal sealed class Http2Reader(CapturedStream stream, ProtoSchema? schema, Di
         _calls.TryAdd(first.Call, new(_isGrpc ? head with { Name = head.Name?.Split('/')[^1] } : head, _isGrpc));
         if (headers.ValueOf("grpc-status") is not ({ } status and not "0"))
             return [];
-        var error = $"gRPC status {status} {Uri.UnescapeDataString(headers.ValueOf("grpc-message") ?? "")}".TrimEnd();
-        return [head with { End = Stream.Position, Error = error }];
+        return [head with { End = Stream.Position, Error = $"gRPC status {MessageContent.ShowName(status)}" }];
     }
 
     private List<WireMessage> ReadData(Frame frame, long start)

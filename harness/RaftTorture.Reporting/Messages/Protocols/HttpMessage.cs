@@ -15,7 +15,7 @@ internal static class HttpMessage
         new(isReply ? PeerMessageKind.Reply : PeerMessageKind.Message, start, start, headers.ValueOf(":path")?.Split('?')[0])
         {
             Headers = headers,
-            Error = headers.ValueOf(":status") is [not '2', ..] status ? $"HTTP {status}" : null,
+            Error = headers.ValueOf(":status") is [not '2', ..] status ? $"HTTP {MessageContent.ShowName(status)}" : null,
         };
 
     public static string? ValueOf(this IReadOnlyList<(string Name, string Value)> headers, string name) =>

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using RaftTorture.Reporting.Messages.Encodings;
+using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Messages.Protocols;
@@ -42,6 +43,9 @@ internal abstract class ProtocolReader(CapturedStream stream)
     {
     }
 
+    /// <summary>The <see cref="WireMessage.Error"/> of a protocol that has only an error text, which is empty for a success.</summary>
+    protected static string? ErrorOf(JsonNode? text) => $"{text}" == "" ? null : Credentials.Omitted;
+
     /// <summary>Numbers the messages of a protocol whose replies come in the order of their requests.</summary>
     protected long? NextCall() => _count++;
 }
@@ -55,9 +59,9 @@ internal sealed record WireMessage(PeerMessageKind Kind, long Start, long End, s
 
     public IReadOnlyList<(string Name, string Value)> Headers { get; init; } = [];
 
-    /// <summary>The error or status of a reply that reports a failure.</summary>
+    /// <summary>The status of a reply that reports a failure; otherwise null. It has no text of the node's, which may quote a secret.</summary>
     public string? Error { get; init; }
 
     /// <summary>Whether nothing is known of it but its name.</summary>
-    public bool IsUndecoded => string.IsNullOrEmpty(Error) && Body is JsonValue && $"{Body}" == Bytes.NotDecoded;
+    public bool IsUndecoded => Error is null && Body is JsonValue && $"{Body}" == Bytes.NotDecoded;
 }
