@@ -154,16 +154,19 @@ internal sealed class NodeLog : IDisposable
             .SelectMany(range => Enumerable.Sequence(range.First, range.Second, 1))
             .ToHashSet();
         var times = new Queue<(long ClockNs, long Line)>(ReadPairs(TimesOf(path)));
-        var originals = ReadOriginals(path);
+        using var originals = ReadOriginals(path).GetEnumerator();
+        var hasOriginal = originals.MoveNext();
         var (number, timeNs) = (0, 0L);
         foreach (var text in File.Exists(path) ? BoundedLineReader.ReadCut(path) : [])
         {
             number++;
             while (times.TryPeek(out var next) && next.Line <= number)
                 timeNs = times.Dequeue().ClockNs - startNs;
-            var line = new LogLine(node, number, timeNs, text, excused.Contains(number)) { Original = originals.GetValueOrDefault(number) };
+            while (hasOriginal && originals.Current.Number < number)
+                hasOriginal = originals.MoveNext();
+            var original = hasOriginal && originals.Current.Number == number ? originals.Current.Line : null;
             if (!IsOwn(text))
-                yield return line;
+                yield return new LogLine(node, number, timeNs, text, excused.Contains(number)) { Original = original };
         }
     }
 
@@ -216,16 +219,14 @@ internal sealed class NodeLog : IDisposable
 
     private static string OriginalsOf(string path) => $"{path}.secrets";
 
-    private static Dictionary<int, string> ReadOriginals(string path)
+    /// <summary>Reads lazily, in the order of the log, because every line of a large log may have an original.</summary>
+    private static IEnumerable<(int Number, string Line)> ReadOriginals(string path)
     {
-        var originals = new Dictionary<int, string>();
         foreach (var entry in File.Exists(OriginalsOf(path)) ? BoundedLineReader.ReadCut(OriginalsOf(path)) : [])
         {
             if (entry.Split(' ', 2) is [var left, var line] && int.TryParse(left, CultureInfo.InvariantCulture, out var number))
-                originals[number] = line;
+                yield return (number, line);
         }
-
-        return originals;
     }
 
     private static IEnumerable<(long First, long Second)> ReadPairs(string path) =>

@@ -46,6 +46,21 @@ public sealed class NodeLogTests
     }
 
     [Test]
+    public void The_first_line_is_read_without_loading_the_originals_of_all_masked_lines()
+    {
+        using var directory = new TemporaryDirectory();
+        var file = Path.Combine(directory.Path, "node.log");
+        File.WriteAllLines(file, Enumerable.Repeat("token=(omitted)", 10_000));
+        File.WriteAllLines($"{file}.secrets", Enumerable.Range(1, 10_000).Select(n => $"{n} token={new string('a', 1000)}"));
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        var first = NodeLog.Read(file, "n1", startNs: 0).First();
+
+        Assert.That(GC.GetAllocatedBytesForCurrentThread() - before, Is.LessThan(2_000_000));
+        Assert.That(first.Original, Does.StartWith("token=aaa"));
+    }
+
+    [Test]
     public void Lines_are_read_back_with_their_excused_flag_and_without_the_lines_of_the_harness()
     {
         using var directory = new TemporaryDirectory();
