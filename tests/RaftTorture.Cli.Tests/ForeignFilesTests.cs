@@ -168,6 +168,23 @@ public sealed class ForeignFilesTests
         Assert.That((answer.ExitCode, File.Exists(In("shard/results.json"))), Is.EqualTo((ExitCode.BadArguments, false)));
     }
 
+    [Platform(Exclude = "Win")]
+    [TestCase(Run, "out/.raft-torture-files")]
+    [TestCase(Merge, "out/.raft-torture-files")]
+    [TestCase("report @/shard", "shard/.raft-torture-files")]
+    [TestCase(Campaign, "out/cases.jsonl")]
+    [TestCase($"{Merge} --trend @/out/trend.jsonl", "out/trend.badge.svg")]
+    public async Task Nothing_is_written_through_a_link_that_has_one_of_our_names(string line, string link)
+    {
+        Write("mine", "");
+        Directory.CreateDirectory(In("out"));
+        File.CreateSymbolicLink(In(link), In("mine"));
+
+        var answer = await RunAsync(line);
+
+        Assert.That((answer.ExitCode > ExitCode.Unknown, File.ReadAllText(In("mine"))), Is.EqualTo((true, "")));
+    }
+
     [Test, Platform(Exclude = "Win")]
     public async Task A_link_in_the_place_of_a_result_is_refused([Values("../c.yaml", "../missing")] string target)
     {

@@ -32,7 +32,7 @@ public sealed class OutputFile
             throw new PlanException(WhyKept(path));
     }
 
-    /// <summary>Writes a file that the user has named. It may be a link to such a file, an empty file, or a device.</summary>
+    /// <summary>Writes a file that the user has named. It may be an empty file, a device, or a link to a file of this kind.</summary>
     /// <exception cref="IOException">The file is not ours, or cannot be written.</exception>
     public void Write(string path, string text)
     {
@@ -78,6 +78,13 @@ public sealed class OutputFile
 
     internal bool Matches(FileInfo file) => Regex.IsMatch(HeadOf(file), _pattern);
 
-    private bool MayReplace(string path) => path is "/dev/stdout" or "/dev/stderr"
-        || (!Directory.Exists(path) && Resolve(path) is var file && (!file.Exists || file.Length == 0 || Matches(file)));
+    /// <summary>A link may have a name that we derive, such as a badge's. So only a file that we wrote is replaced through one.</summary>
+    private bool MayReplace(string path)
+    {
+        if (path is "/dev/stdout" or "/dev/stderr")
+            return true;
+        var file = Resolve(path);
+        var isUsersLink = new FileInfo(path).LinkTarget is not null && !path.StartsWith("/dev/fd/", StringComparison.Ordinal);
+        return !Directory.Exists(path) && (file is { Exists: true, Length: > 0 } ? Matches(file) : !isUsersLink);
+    }
 }

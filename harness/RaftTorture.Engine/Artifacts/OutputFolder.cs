@@ -22,11 +22,19 @@ public sealed class OutputFolder(string directory)
 
     /// <summary>Refuses a directory in which <see cref="Write(string, string)"/> could not write one of these files.</summary>
     /// <exception cref="PlanException">A file is not ours.</exception>
-    public void DemandOurs(IEnumerable<string> names) => Refuse(names.Where(IsForeign), OutputFile.WhyKept);
+    public void DemandOurs(IEnumerable<string> names)
+    {
+        DemandNoLinks([ListFile]);
+        Refuse(names.Where(IsForeign), OutputFile.WhyKept);
+    }
 
-    /// <summary>Refuses a directory that has a file in the place of one of these folders. The folders may hold the user's files.</summary>
+    /// <summary>Refuses a directory in which one of these names is a symbolic link, because writing would follow it.</summary>
+    /// <exception cref="PlanException">A name is a link.</exception>
+    internal void DemandNoLinks(IEnumerable<string> names) => Refuse(names.Where(IsLink), OutputFile.WhyKept);
+
+    /// <summary>Refuses a directory with a file or a link in the place of one of these folders. They may hold the user's files.</summary>
     /// <exception cref="PlanException">A name is taken.</exception>
-    public void DemandFolders(IEnumerable<string> names) => DemandAbsent(names.Where(name => !Directory.Exists(In(name))));
+    public void DemandFolders(IEnumerable<string> names) => DemandAbsent(names.Where(name => IsLink(name) || !Directory.Exists(In(name))));
 
     /// <inheritdoc cref="Write(string, IEnumerable{string})"/>
     public void Write(string name, string text) => Write(name, [text]);
@@ -75,12 +83,17 @@ public sealed class OutputFolder(string directory)
 
     private bool IsLink(string name) => new FileInfo(In(name)).LinkTarget is not null;
 
-    private string[] EntriesOf(string name) => File.Exists(In(ListFile))
+    private string[] EntriesOf(string name) => File.Exists(In(ListFile)) && !IsLink(ListFile)
         ? [.. File.ReadLines(In(ListFile)).Where(line => line.Split(' ', 2) is [_, var listed] && listed == name)]
         : [];
 
     /// <summary>The line break comes first, so that an entry that a full disk has cut off does not spoil the next.</summary>
-    private void Append(string entry) => File.AppendAllText(In(ListFile), $"\n{entry}");
+    private void Append(string entry)
+    {
+        if (IsLink(ListFile))
+            throw new IOException(OutputFile.WhyKept(In(ListFile)));
+        File.AppendAllText(In(ListFile), $"\n{entry}");
+    }
 
     private void Refuse(IEnumerable<string> names, Func<string, string> why)
     {
