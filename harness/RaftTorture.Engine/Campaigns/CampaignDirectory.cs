@@ -80,6 +80,7 @@ public sealed class CampaignDirectory
     {
         var folder = new OutputFolder(path);
         folder.DemandFolders(["runs"]);
+        folder.DemandNoLinks(OwnNames); // A campaign that resumes appends to its journal.
         CampaignOutput.DemandRoom(path, identity.Plan);
         if (TryLoad(path) is { } begun && !begun.MakeRoomFor(identity))
         {

@@ -159,6 +159,7 @@ public static class TrendFile
     {
         const int heldOnLinux = 11, heldOnMac = 35, heldOnWindows = unchecked((int)0x80070020);
         var (path, until) = (Path.Combine(file.DirectoryName!, $".{file.Name}.raft-torture-lock"), DateTime.UtcNow + MaxLockWait);
+        new OutputFolder(file.DirectoryName!).DemandNoLinks([Path.GetFileName(path)]);
         while (true)
         {
             try
