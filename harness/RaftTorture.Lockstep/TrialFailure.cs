@@ -81,7 +81,13 @@ internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
         // A node survives a data race, so an expected crash at about the same time must not hide it.
         static bool IsPartOf(NodeFailure exit, NodeFailure logged) => logged.Log is [var line] && MemoryErrors.BeginsSanitizerReport(line)
             ? (logged.Error, logged.Place) == (exit.Error, exit.Place)
-            : (logged.Node == exit.Node || logged.Error == exit.Error) && logged.TimeNs >= exit.TimeNs - lastWordsNs;
+            : IsSameError(exit, logged) || ((logged.Node == exit.Node || logged.Error == exit.Error) && IsRecent(exit, logged));
+
+        static bool IsRecent(NodeFailure exit, NodeFailure logged) => logged.TimeNs >= exit.TimeNs - lastWordsNs;
+
+        // A logged failure has the id of a crash, so a start that is slow to exit would otherwise get two ids.
+        static bool IsSameError(NodeFailure exit, NodeFailure logged) =>
+            (logged.Node, logged.Error, logged.Place) == (exit.Node, exit.Error, exit.Place);
     }
 
     /// <summary>Whether an entry was applied twice: a value came back, or a decoy of the <see cref="Chains"/> has taken effect.</summary>

@@ -24,7 +24,7 @@ internal sealed class WorldNode : INode, IDisposable
     private readonly ISystem _system;
     private readonly IReadOnlyList<NodeEndpoint> _all;
     private readonly IKernel _kernel;
-    private volatile INodeProcess? _lastAnswering, _lastSilent, _leaving;
+    private volatile INodeProcess? _lastAnswering, _leaving;
 
     /// <param name="all">The initial members of the cluster, including this node.</param>
     public WorldNode(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all, ISystem system, IKernel kernel, string logDirectory)
@@ -156,17 +156,15 @@ internal sealed class WorldNode : INode, IDisposable
     /// <summary>Records whether the node answers a status query, which shows that it has served since its start.</summary>
     public async Task<NodeStatus?> WatchStatusAsync(Task<NodeStatus?> asking)
     {
-        var (process, wasReady) = (Process, Process == LastReady);
+        var process = Process;
         var status = await asking;
         if (status is not null)
             _lastAnswering = process;
-        else if (wasReady && process is { IsAlive: true })
-            _lastSilent = process;
         return status;
     }
 
-    /// <summary>Whether a restarted process looked ready, but answered no status query, unlike an earlier one.</summary>
-    public bool NeverServedAgain(INodeProcess process) => process == _lastSilent && _lastAnswering is { } last && last != process;
+    /// <summary>Whether a restarted process has answered no status query, unlike an earlier one. An open port proves no start.</summary>
+    public bool NeverServedAgain(INodeProcess process) => _lastAnswering is { } last && last != process;
 
     public async Task<bool?> IsStoppedAsync(CancellationToken cancellation) =>
         Process is { } process ? (await _kernel.AskAsync(new LookAtProcess(process.ServerPid), cancellation)).IsStopped : null;

@@ -143,6 +143,17 @@ public class OccurrencesTests
         Assert.That(TrialFailure.CrashesIn(run).Count(), Is.EqualTo(findings));
     }
 
+    [Test]
+    public void A_failed_start_that_logs_its_error_long_before_it_exits_has_one_id()
+    {
+        var exit = new NodeFailure("n1", 9_000_000_000, IsAtStart: true) { ExitCode = 2, Error = "panic: bad log" };
+        var logged = new NodeFailure("n1", 1) { Log = ["panic: bad log"], Error = "panic: bad log" };
+
+        var run = Verdict.Compose("run", [new("nodes", Validity.Invalid, "n1 failed") { NodeFailures = [logged, exit] }]);
+
+        Assert.That(TrialFailure.CrashesIn(run), Is.EqualTo([exit]));
+    }
+
     private static Occurrence InRule(int writes, bool isBroken)
     {
         var trial = Enumerable.Range(1, writes).Aggregate(new ScriptedRun(), (run, n) => run.Write("n1", "k", n, at: n / 10.0))

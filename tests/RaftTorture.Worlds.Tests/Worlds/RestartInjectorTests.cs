@@ -89,6 +89,20 @@ public sealed class RestartInjectorTests
         Assert.That(node.IsSurprise(new PaperProcess(1_000_000_000), code), Is.EqualTo(isSurprise));
     }
 
+    [Test]
+    public async Task A_restarted_process_has_not_served_until_it_answers_a_status_request()
+    {
+        using var directory = new TemporaryDirectory();
+        using var node = new WorldNode(new("n1", System.Net.IPAddress.Loopback, "/data"), [], null!, null!, directory.Path);
+        var (first, second) = (new PaperProcess(1_000_000_000), new PaperProcess(1_000_000_001) { HasServed = true });
+        node.Begin(first);
+        await node.WatchStatusAsync(Task.FromResult<Running.Clusters.NodeStatus?>(new("n1", 1, false, 0, 0)));
+
+        node.Begin(second);
+
+        Assert.That((node.NeverServedAgain(first), node.NeverServedAgain(second)), Is.EqualTo((false, true)));
+    }
+
     [TestCase(1, "fatal: this member was removed", false, false)]
     [TestCase(128 + 6, "panic: no progress for n1", false, true)]
     [TestCase(128 + 6, "panic: fsync failed", true, false)]
