@@ -96,7 +96,7 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
     /// <summary>Whether the failure turned out to be a duplicate of a known finding.</summary>
     public bool IsKnown => _known is not null;
 
-    public TriggerEvidence Trigger => _known ?? new(Classes, IsDone && IsReproduced && Attempts < MaxAttempts)
+    public TriggerEvidence Trigger => _known ?? new(Classes, IsDone && IsReproduced && Attempts < MaxAttempts && NeedsItsPast)
     {
         PassingTests =
         [
@@ -112,6 +112,10 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
     public bool WantsExt4Defaults => _next is { HasExt4Defaults: true };
 
     private TriggerClass Classes => EpisodeTriggers.Of(Reproducer);
+
+    /// <summary>Whether each class that only earlier episodes have is shown to be needed, as far as a control can show that.</summary>
+    private bool NeedsItsPast =>
+        (Classes & ~EpisodeTriggers.Of(Reproducer[^1..])).Each().Select(Without).OfType<Candidate>().All(HasPassed);
 
     /// <summary>Attributes the failure to a known trigger, which ends the experiments.</summary>
     public void AssignTo(TriggerEvidence known) => (_known, IsDone) = (known, true);
@@ -174,15 +178,44 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
             return;
         }
 
-        if (last is { WhyNot: null })
+        var aimed = last is null ? null : last.WhyNot is null ? AtSameCalls(episodes[^1], last.Steps) : episodes[^1].AtNearest(last.Steps);
+        if (last is { WhyNot: null } && aimed is not null && aimed.Faults.SequenceEqual(episodes[^1].Faults))
             passes[key] = passes.GetValueOrDefault(key) + 1;
-        else if (last is not null && !_moved.Values.Any(moved => KeyOf(moved) == key) && episodes[^1].AtNearest(last.Steps) is { } nearest)
-            _moved[key] = [.. episodes[..^1], nearest];
+        else if (aimed is not null && !_moved.Values.Any(moved => KeyOf(moved) == key))
+            _moved[key] = [.. episodes[..^1], aimed];
         if (!_moved.ContainsKey(key))
             _needed.Add(change);
     }
 
     private static string KeyOf(ImmutableArray<Episode> episodes) => string.Join(';', episodes);
+
+    /// <summary>
+    /// Aims the faults of a control at the calls that they hit in the failure. A weaker crash or another past can shift the numbers of
+    /// the steps, and a pass at another step shows nothing.
+    /// </summary>
+    /// <param name="seen">The steps that the control has reached.</param>
+    /// <returns>Null if it lacks such a step. A control with another activity or other settings stays as it is.</returns>
+    private Episode? AtSameCalls(Episode control, ImmutableArray<SeenStep> seen)
+    {
+        var failed = Failure.Episodes[^1];
+        var (before, faults) = (Failure.Steps.ElementAtOrDefault(Failure.Episodes.Length - 1) ?? [], control.Faults);
+        if (control.Activity != failed.Activity || faults.Length != failed.Faults.Length || !Settings(control).SequenceEqual(Settings(failed)))
+            return control;
+        foreach (var (_, index) in StepSearch.NumberedFaults([failed]))
+        {
+            if (before.FirstOrDefault(step => step.Step == failed.Faults[index].Step) is not { } hit)
+                continue;
+            var earlier = before.TakeWhile(step => step != hit).Count(step => step.Action == hit.Action);
+            if (seen.Where(step => step.Action == hit.Action).ElementAtOrDefault(earlier) is { } same)
+                faults = faults.SetItem(index, faults[index] with { Step = same.Step });
+            else
+                return null;
+        }
+
+        return control with { Faults = faults };
+
+        static IEnumerable<(string, string)> Settings(Episode episode) => episode.Start.Without(StartingState.Crash).Settings;
+    }
 
     private Candidate Create(ImmutableArray<Episode> episodes, string change) =>
         new(_moved.GetValueOrDefault(KeyOf(episodes), episodes), change);
