@@ -210,18 +210,39 @@ internal sealed class TriageTests
         Assert.That($"{triage.Findings.Single().Reproducer.Single()}", Is.EqualTo(Guilty));
     }
 
-    [TestCase("catch-up/deposed", false, "wrong-data-after-log-conflict-and-restart")]
-    [TestCase("catch-up/deposed", true, "wrong-data-after-restart")]
-    [TestCase("transfer/equal", false, "wrong-data-after-restart")]
-    public void A_failure_that_never_reproduced_is_merged_only_into_an_unexpected_finding_whose_trigger_it_contains(
-        string earlier, bool isExpected, string id)
+    [TestCase("recovery/torn", "transfer/equal", "wrong-data-after-leadership-transfer")]
+    [TestCase("transfer/equal", "members/join: torn-head at disk 1", "wrong-data-after-torn-write")]
+    public void A_failure_that_never_reproduced_is_merged_only_into_a_finding_whose_trigger_its_own_episode_contains(
+        string earlier, string last, string id)
     {
-        var triage = new Triage(isExpected ? ["wrong-data-after-log-conflict-and-restart"] : []);
-        var once = Explain(triage, _ => false, earlier, "recovery/killed");
+        var triage = new Triage([]);
+        var once = Explain(triage, _ => false, earlier, last);
 
-        Explain(triage, Needs(LogConflict | Restart), "catch-up/deposed", "recovery/killed");
+        Explain(triage, Needs(TornWrite), "catch-up/behind: torn-head at disk 1");
 
         Assert.That(triage.IdOf(once), Is.EqualTo(id));
+    }
+
+    /// <summary>The bug needs only a restart at the rename. With kill -9 the rename is the first call, or there is none.</summary>
+    [TestCase("rename", "catch-up/behind crash=kill: power-cut at disk 1")]
+    [TestCase("write", Guilty)]
+    public void A_control_counts_only_at_the_call_that_the_failure_hit(string firstAfterKill, string shrunk)
+    {
+        var triage = new Triage([]);
+        var finding = triage.Add(Failure(Guilty) with { Steps = [Calls("fsync", "rename")] });
+
+        while (triage.Next() is not null && finding.BeginAttempt() is [var episode])
+        {
+            var steps = episode.Start.WorstCrash == CrashLimit.Kill ? Calls(firstAfterKill, "fsync") : Calls("fsync", "rename");
+            var fails = episode.Start.WorstCrash != CrashLimit.None && episode.Faults is [{ Kind.Restarts: true } fault]
+                && steps.Any(step => (step.Step, step.Call!.Name) == (fault.Step, "rename"));
+            var same = fails ? finding.First with { Episodes = [episode], Steps = [steps] } : null;
+            finding.EndAttempt(same, new(episode, null) { Steps = steps });
+            triage.Update();
+        }
+
+        Assert.That($"{finding.Reproducer.Single()}", Is.EqualTo(shrunk));
+        Assert.That(finding.Trigger.PassingTests.Select(test => test.Without), Has.No.Member(PowerCut));
     }
 
     [Test]
@@ -276,6 +297,9 @@ internal sealed class TriageTests
         Assert.That(triage.All.Select(triage.IdOf), Is.EqualTo([first, second]));
         Assert.That(triage.All[0].IsKnown, Is.EqualTo(expected == first));
     }
+
+    private static ImmutableArray<SeenStep> Calls(params string[] names) =>
+        [.. names.Select((name, n) => new SeenStep(new(StepKind.Disk, n + 1), Call: new(name, DiskCallKind.Flush, "log", true, true)))];
 
     private static TrialFailure Segfault =>
         TrialFailure.AllIn(Verdict.Compose("run", [ProcessesVerdict.Of([new("n1", 139, "")])]), episode: null).Single();

@@ -137,12 +137,12 @@ internal sealed class Triage
             (each.Comparison?.Status, each.IsKnown, !each.Trigger.IsTested, each.Trigger.Classes.Count(), each.Failure.Episodes.Length))!);
 
     /// <summary>
-    /// Attributes a failure that never reproduced to a new finding whose trigger occurred in any episode of the same cluster. Expected
-    /// findings are excluded, because a long trial contains nearly every trigger.
+    /// Attributes a failure that never reproduced to a new finding whose trigger its own episode contains. Earlier episodes do
+    /// not count, because a long trial contains nearly every trigger. Nor is it hidden behind an expected finding.
     /// </summary>
     private string? NewFindingThatExplains(FailureShrinker finding) => _all
         .Where(other => other is { IsKnown: false, Trigger.IsTested: true } && MayBeSame(finding, other))
-        .Where(other => EpisodeTriggers.Of(finding.Failure.Episodes).WithImplied().HasFlag(other.Trigger.Classes))
+        .Where(other => finding.Contains(other.Trigger.Classes))
         .Select(IdOf).FirstOrDefault(id => !_knownIds.Contains(id));
 
     private bool WantsExplanationOfCrash(string id)
