@@ -6,6 +6,7 @@ using RaftTorture.Checking.Results;
 using RaftTorture.Checking.Streaming;
 using RaftTorture.Engine.Artifacts;
 using RaftTorture.Lockstep;
+using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Execution;
@@ -46,15 +47,18 @@ internal static class RunVerdict
         var (history, limits) = (evidence.History, Limits(plan));
         var checks = directory.ReadChecks();
         var allowsStaleReads = checks is { AllowsStaleReads: true };
-        var promised = allowsStaleReads ? StaleReadPromise.Excuse(history) : history;
+        var script = evidence.Witnessed.FirstOrDefault(part => part.Checker == OperationVerdict.Name);
+        var hasFinalReads = !OperationVerdict.SkipsFinalChecks(script);
+        long[] nonMonotonic = allowsStaleReads && checks!.HasMonotonicReads ? [.. StaleReadPromise.FindNonMonotonic(history)] : [];
+        var lasting = allowsStaleReads && hasFinalReads ? FindLastingStaleReads(plan, evidence) : [];
+        var promised = allowsStaleReads ? StaleReadPromise.Excuse(history, nonMonotonic.Concat(lasting)) : history;
         var seen = FailureRuleExplanation.Add(workload.Check(promised, limits), plan, directory);
         var logHint = evidence.Logs.Count > 0 ? LogHint.Of(evidence.Logs, promised, seen) : null;
         var mustAgree = checks?.Skipped.Contains(StatusVerdict.SameLog) != true;
         seen = logHint?.Seen ?? seen;
         Verdict[] witnessed = [.. evidence.Witnessed.Select(part => ReplicaCheck.WithViolation(part, seen, history))];
-        var hasFinalReads = !OperationVerdict.SkipsFinalChecks(witnessed.FirstOrDefault(part => part.Checker == OperationVerdict.Name));
         if (allowsStaleReads)
-            seen = StaleReadPromise.Restate(seen, history, hasFinalReads);
+            seen = StaleReadPromise.Restate(seen, history, hasFinalReads, nonMonotonic);
         else if (!witnessed.Any(part => part is { Checker: ReplicaCheck.Name, Validity: Validity.Invalid }))
             seen = FailureRuleExplanation.AddStaleReadAdvice(seen, plan, directory);
 
@@ -135,6 +139,16 @@ internal static class RunVerdict
         var verdict = Verdict.Compose("run", parts);
         var warnings = OperationVerdict.WarningsOf(verdict).Select(each => $"; with the warning {each.Id}");
         return verdict.Validity == Validity.Valid ? verdict with { Summary = verdict.Summary + string.Concat(warnings) } : verdict;
+    }
+
+    /// <summary>A lockstep history does not have the nodes' time, and a node with damaged files need never recover.</summary>
+    private static IEnumerable<long> FindLastingStaleReads(Plan plan, RunEvidence evidence)
+    {
+        if (plan.Traits().IsStepped)
+            return [];
+        var faults = FaultPeriod.From(evidence.Receipts, long.MaxValue)
+            .Select(fault => (fault.StartNs, fault.Kind == FaultKind.Corruption ? long.MaxValue : fault.EndNs));
+        return StaleReadPromise.FindLasting(evidence.History, [.. faults], (long)(plan.LivenessSeconds * 1e9));
     }
 
     private static NodeFailure ToNodeFailure(ClusterException failure)

@@ -14,6 +14,8 @@ internal sealed class HistorySoFar(Plan plan, ICluster cluster, Workload workloa
 {
     private readonly List<Task> _writes = [];
 
+    public bool AllowsStaleReads => allowsStaleReads;
+
     /// <summary>Whether a history that ends at any moment can be checked. A queue's or a log's needs its final reads.</summary>
     public bool CanBeChecked => workload is { Model: not null, Drain: null, SettleSeconds: 0 };
 

@@ -34,8 +34,11 @@ public sealed record NodeChecks
     /// <summary>The nodes that vote but store no state.</summary>
     public ImmutableArray<string> Witnesses { get; init; } = [];
 
-    /// <summary>Whether the system promises only that reads are fresh once it is healthy and idle.</summary>
+    /// <summary>Whether the system promises only that reads become fresh while it is healthy.</summary>
     public bool AllowsStaleReads { get; init; }
+
+    /// <summary>Whether a system with stale reads promises that a client never reads an older value after a newer one.</summary>
+    public bool HasMonotonicReads { get; init; }
 
     /// <summary>Whether lockstep keeps the wall clocks of the nodes together, for a system that compares them.</summary>
     public bool SynchronizesWallClocks { get; init; }

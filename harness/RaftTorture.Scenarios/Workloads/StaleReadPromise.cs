@@ -6,14 +6,14 @@ using RaftTorture.Checking.Results;
 namespace RaftTorture.Scenarios.Workloads;
 
 /// <summary>
-/// The promise of a system whose reads may be stale: a read returns a value that was written, and once writes have ended and the cluster
-/// is healthy, every node returns the latest values within the liveness limit.
+/// The promise of a system whose reads may be stale: a read returns a value that was written, and every node of a healthy cluster
+/// returns a write within the liveness limit.
 /// </summary>
 /// <remarks>
 /// A test repeats its last reads until they are fresh or that limit is over, and then marks them in the history as <em>settled</em>. The
 /// workload's own checker gets the history without the results of the other reads that staleness can explain.
 /// </remarks>
-internal static class StaleReadPromise
+internal static partial class StaleReadPromise
 {
     public const string Advice = "if reads may be stale by design, add 'stale-reads: true' to the target file";
 
@@ -73,17 +73,18 @@ internal static class StaleReadPromise
     }
 
     /// <summary>Turns each read that staleness can explain into one without a result. A rejected compare-and-set is a read too.</summary>
-    public static IReadOnlyList<HistoryEvent> Excuse(IReadOnlyList<HistoryEvent> history)
+    /// <param name="history">The whole history, or that of some keys.</param>
+    /// <param name="kept">The indexes of further completions that keep their results.</param>
+    public static IReadOnlyList<HistoryEvent> Excuse(IReadOnlyList<HistoryEvent> history, IEnumerable<long>? kept = null)
     {
         var calls = Pairing.Pair(history);
         var marks = history.Where(IsMark).ToList();
         var markIndexes = marks.ConvertAll(mark => mark.Index);
-        var changes = calls.Where(call => call.Outcome != EventType.Fail && !IsRead(call.Invocation))
-            .SelectMany(Changes).ToLookup(change => change.Key);
+        var changes = ChangesIn(calls).ToLookup(change => change.Key);
         var firstWrites = changes.SelectMany(key => key).DistinctBy(change => (change.Key, change.Value))
-            .ToDictionary(change => (change.Key, change.Value), change => change.InvokedAt);
+            .ToDictionary(change => (change.Key, change.Value), change => change.Call.InvokedAt);
         var excused = calls.Where(call => call.Completion is { } end && ShowsValue(end) && !IsSettled(call) && MayBeStale(call))
-            .Select(call => call.Completion!.Index).ToHashSet();
+            .Select(call => call.Completion!.Index).Except(kept ?? []).ToHashSet();
         return [.. history.Select(e => excused.Contains(e.Index) ? WithoutResult(e) : e)];
 
         bool IsSettled(Call call) => call.IsOk
@@ -109,10 +110,12 @@ internal static class StaleReadPromise
 
     /// <summary>Restates the verdict on an excused history. An old value in it is one that has lasted, so the write is lost.</summary>
     /// <param name="hasFinalReads">Whether the test was meant to end with reads.</param>
-    public static Verdict Restate(Verdict verdict, IReadOnlyList<HistoryEvent> history, bool hasFinalReads = true)
+    /// <param name="nonMonotonic">See <see cref="FindNonMonotonic"/>. Those reads have broken another promise, and show no loss.</param>
+    public static Verdict Restate(
+        Verdict verdict, IReadOnlyList<HistoryEvent> history, bool hasFinalReads = true, IReadOnlyList<long>? nonMonotonic = null)
     {
         if (verdict.Validity != Validity.Valid)
-            return AsLoss(verdict);
+            return AsBrokenPromise(verdict, nonMonotonic ?? []);
         var isUntested = hasFinalReads && history.Any(ShowsValue) && !HasSettledReads(history);
         return verdict with
         {
@@ -121,16 +124,20 @@ internal static class StaleReadPromise
         };
     }
 
-    private static Verdict AsLoss(Verdict verdict) => verdict with
+    private static Verdict AsBrokenPromise(Verdict verdict, IReadOnlyList<long> nonMonotonic) => verdict with
     {
-        Parts = [.. verdict.Parts.Select(AsLoss)],
-        Violation = verdict.Violation is { Class: ViolationClass.StaleRead } old
-            ? old with
+        Parts = [.. verdict.Parts.Select(part => AsBrokenPromise(part, nonMonotonic))],
+        Violation = verdict.Violation switch
+        {
+            { } old when nonMonotonic.Contains(old.FirstImpossible.Index) =>
+                old with { Sentence = $"{old.Sentence}; reads may be stale, but this client had already read a newer value" },
+            { Class: ViolationClass.StaleRead } old => old with
             {
                 Class = ViolationClass.LostWrite,
                 Sentence = $"{old.Sentence}; reads may be stale, but this one still was after the liveness limit",
-            }
-            : verdict.Violation,
+            },
+            var other => other,
+        },
     };
 
     private static bool IsMark(HistoryEvent e) => e is { Process.IsNemesis: true, F: Settled, Value: Value.Number };
@@ -154,13 +161,19 @@ internal static class StaleReadPromise
                select (result.Key, value);
     }
 
+    private static IEnumerable<(string? Key, Value? Value, Call Call)> ChangesIn(IEnumerable<Call> calls) =>
+        from call in calls
+        where call.Outcome != EventType.Fail && !IsRead(call.Invocation)
+        from change in Changes(call)
+        select (change.Key, change.Value, call);
+
     /// <summary>What a call writes. The value is null if the system computes it, as in a counter, and then explains any result.</summary>
-    private static IEnumerable<(string? Key, Value? Value, int InvokedAt)> Changes(Call call) => call switch
+    private static IEnumerable<(string? Key, Value? Value)> Changes(Call call) => call switch
     {
-        { F: Functions.Write or Functions.Append or Functions.Add } => [(call.Key, call.Argument, call.InvokedAt)],
-        { F: Functions.Cas, Argument: Value.Items { Content: [_, var next] } } => [(call.Key, next, call.InvokedAt)],
+        { F: Functions.Write or Functions.Append or Functions.Add } => [(call.Key, call.Argument)],
+        { F: Functions.Cas, Argument: Value.Items { Content: [_, var next] } } => [(call.Key, next)],
         { F: Functions.Txn } => MicroOperation.In(call.Argument).Where(part => part.F != MicroOperation.Read)
-            .Select(part => ((string?)part.Key, (Value?)part.Value, call.InvokedAt)),
-        _ => [(call.Key, null, call.InvokedAt)],
+            .Select(part => ((string?)part.Key, (Value?)part.Value)),
+        _ => [(call.Key, null)],
     };
 }
