@@ -155,9 +155,10 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         {
             evidence = schedule is IDrivingSchedule driving
                 ? await driving.RunAsync(cluster, workload, journal, interrupt)
-                : await Runner.RunAsync(Plan, cluster, workload, (IGeneratedSchedule)schedule, journal, interrupt);
-            var sinceHeal = lateness.Since(Phase.Heal, journal.Phases);
-            evidence = evidence with { Witnessed = [.. evidence.Witnessed.Select(sinceHeal.Excuse)] };
+                : await Runner.RunAsync(Plan, cluster, workload, (IGeneratedSchedule)schedule, journal, lateness, interrupt);
+            var limit = TimeSpan.FromSeconds(Plan.LivenessSeconds);
+            if (schedule is IDrivingSchedule)
+                evidence = evidence with { Witnessed = [.. evidence.Witnessed.Select(part => lateness.ExcuseLockstep(part, limit))] };
             wasFull = disk.Explains(evidence);
         }
         catch (Exception failure) when (disk.Explains(failure))
@@ -176,7 +177,7 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         }
         finally
         {
-            environment.Add(new(RunRecord.Lateness, $"{lateness.Since(Phase.Quiet, journal.Phases).Percent}"));
+            environment.Add(new(RunRecord.Lateness, $"{lateness.PercentSince(Phase.Quiet, journal.Phases)}"));
             if (journal.Snapshots is { } snapshots)
                 environment.Add(new(RunRecord.Snapshots, $"{snapshots}"));
             await teardown.DisposeAsync();

@@ -49,6 +49,9 @@ internal sealed class Runner : IDisposable
 
     /// <summary>Started when the cluster is up, because only then it is known whether its leader can be found.</summary>
     private readonly Lazy<ScheduleRun> _schedule;
+
+    /// <summary>The wait for recovery after the heal, or for the final reads if they stall.</summary>
+    private StallWait _wait = new();
     private ReplicaCheck? _replicas;
     private IReadOnlyList<StateDigest> _initialDigests = [];
     private Verdict? _powerCuts;
@@ -99,7 +102,8 @@ internal sealed class Runner : IDisposable
     /// <exception cref="ClusterException">The cluster does not start.</exception>
     /// <exception cref="IOException">The directory cannot be written.</exception>
     public static async Task<RunEvidence> RunAsync(
-        Plan plan, ICluster cluster, Workload workload, IGeneratedSchedule schedule, RunJournal journal, CancellationToken interrupt)
+        Plan plan, ICluster cluster, Workload workload, IGeneratedSchedule schedule, RunJournal journal, LatenessWatch lateness,
+        CancellationToken interrupt)
     {
         var allowsStaleReads = journal.Directory.ReadChecks() is { AllowsStaleReads: true };
         var stops = plan.StopAtViolation && OperationTest.Find(plan.Operation) is not { DisplacesNode: true };
@@ -107,7 +111,7 @@ internal sealed class Runner : IDisposable
         await using var recorder = new HistoryRecorder(journal.Directory.History, journal.Clock, watch is null ? null : watch.Recorded);
         await using var history = new HistorySoFar(plan, cluster, workload, recorder, allowsStaleReads);
         var generators = new Lazy<ScheduleRun>(() => schedule.Start(workload, TraitsOf(plan, cluster, journal.Directory)));
-        using var runner = new Runner(plan, cluster, recorder, history, journal, watch, generators);
+        using var runner = new Runner(plan, cluster, recorder, history, journal, watch, generators) { Lateness = lateness };
         await using var grace = interrupt.Register(() => runner._giveUp.CancelAfter(RestartGrace));
         var liveness = await runner.PlayAsync(workload, interrupt);
         journal.Retract(runner._stopped.Contradictions);
@@ -139,6 +143,8 @@ internal sealed class Runner : IDisposable
         _finalReads.Dispose();
         _giveUp.Dispose();
     }
+
+    public required LatenessWatch Lateness { private get; init; }
 
     private bool SkipsFinalChecks => OperationVerdict.SkipsFinalChecks(_schedule.Value.ScriptResult());
 
@@ -191,7 +197,7 @@ internal sealed class Runner : IDisposable
 
         if (_watch?.Finding is { } finding)
             _journal.Notice($"stopped at the first violation: {finding.Summary}");
-        return cut.IsCancellationRequested || SkipsFinalChecks ? null : Liveness();
+        return cut.IsCancellationRequested || SkipsFinalChecks ? null : _wait.Excuse(Liveness());
     }
 
     /// <summary>Returns an unknown verdict if the run was meant to test durability, but no power cut has hit the nodes' data.</summary>
@@ -329,15 +335,17 @@ internal sealed class Runner : IDisposable
     private async Task CheckLivenessAsync(CancellationToken cut)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cut);
+        var served = _clientsServedCheck.WaitAsync(_clock.NowNs, _cluster.DamagedNodes);
+        var recovered = Task.WhenAll(_catchUpCheck.WaitAsync(limit.Token), served.WaitAsync(limit.Token));
 
         // At a low rate it takes a while until a client of every node was asked, for which the cluster is not to blame.
-        var turnSeconds = Math.Min(2 * _plan.Nodes.Length / _plan.RateHz, TimeSpan.SecondsPerDay);
-        limit.CancelAfter(_livenessLimit + TimeSpan.FromSeconds(turnSeconds));
-        var caughtUp = _catchUpCheck.WaitAsync(limit.Token);
-        var served = _clientsServedCheck.WaitAsync(_clock.NowNs, _cluster.DamagedNodes);
-        await served.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await caughtUp;
-        _stall = !cut.IsCancellationRequested && Liveness() is { Validity: Validity.Invalid } stall ? stall : null;
+        var round = _livenessLimit + TimeSpan.FromSeconds(Math.Min(2 * _plan.Nodes.Length / _plan.RateHz, TimeSpan.SecondsPerDay));
+        do
+            await recovered.WaitAsync(round, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        while (!recovered.IsCompleted && Lateness.EndRound(_wait, round));
+        await limit.CancelAsync();
+        await recovered.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _stall = !cut.IsCancellationRequested && _wait.Excuse(Liveness()) is { Validity: Validity.Invalid } stall ? stall : null;
     }
 
     /// <summary>
@@ -361,10 +369,16 @@ internal sealed class Runner : IDisposable
         foreach (var waitNs in isHealthy ? _history.Passes(node: null) : [0])
         {
             await DelayAsync(waitNs / 1e9, interrupt);
-            await _finalReads.PlayAsync(interpreter, workload, _recorder.Snapshot(), _livenessLimit, interrupt);
-            if (interrupt.IsCancellationRequested || _finalReads.UnreadKeys().Count > 0)
+            var wait = new StallWait();
+            do
+                await _finalReads.PlayAsync(interpreter, workload, _recorder.Snapshot(), _livenessLimit, interrupt);
+            while (HasStalled() && _stall is null && !interrupt.IsCancellationRequested && Lateness.EndRound(wait, _livenessLimit));
+            _wait = HasStalled() || wait.IsInDoubt ? wait : _wait;
+            if (interrupt.IsCancellationRequested || HasStalled())
                 return;
         }
+
+        bool HasStalled() => _finalReads.HasStalled || _finalReads.UnreadKeys().Count > 0;
     }
 
     private async Task FinalReadsAsync(Interpreter interpreter, Workload workload, CancellationToken interrupt)
@@ -379,6 +393,12 @@ internal sealed class Runner : IDisposable
             await ReadAllAsync(interpreter, workload, isHealthy, interrupt);
             return;
         }
+
+        // The examination elects and restarts nodes, which would cure one that stays stale.
+        if (_history.AllowsStaleReads)
+            await ReadAllAsync(interpreter, workload, isHealthy, interrupt);
+        if (_finalReads.UnreadKeys().Count > 0)
+            return;
 
         // The final reads come after the restart, where they also show that every acknowledged write was durable.
         var keys = FinalReadsCheck.KeysOf(workload, _recorder.Snapshot());

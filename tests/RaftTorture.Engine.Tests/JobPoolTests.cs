@@ -1,6 +1,5 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Jobs;
-using RaftTorture.Running.Execution;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Tests;
@@ -50,8 +49,10 @@ public sealed class JobPoolTests
         Assert.That(_lines, Has.One.EqualTo("1 did not pass while the machine was overloaded: running it again, alone"));
     }
 
-    [TestCase("liveness", Validity.Invalid, 9, Overload.None)]
-    [TestCase("liveness", Validity.Invalid, 10, Overload.MayHaveDecided)]
+    [TestCase("availability", Validity.Invalid, 9, Overload.None)]
+    [TestCase("availability", Validity.Invalid, 10, Overload.MayHaveDecided)]
+    [TestCase("liveness", Validity.Invalid, 50, Overload.Harmless)]
+    [TestCase("liveness", Validity.Unknown, 10, Overload.MayHaveDecided)]
     [TestCase("faults", Validity.Unknown, 10, Overload.MayHaveDecided)]
     [TestCase("processes", Validity.Invalid, 50, Overload.Harmless)]
     [TestCase("liveness", Validity.Valid, 50, Overload.Harmless)]
@@ -64,14 +65,6 @@ public sealed class JobPoolTests
         Assert.That(record.ToOverload(), Is.EqualTo(overload));
     }
 
-    [TestCase("liveness", 6, 29, Validity.Invalid)]
-    [TestCase("liveness", 1, 90, Validity.Invalid)]
-    [TestCase("liveness", 6, 30, Validity.Unknown)]
-    [TestCase("linearizable", 20, 100, Validity.Invalid)]
-    public void CPU_starvation_turns_only_a_liveness_failure_into_unknown(string checker, double seconds, int percent, Validity validity) =>
-        Assert.That(new Lateness(seconds, percent).Excuse(new(checker, Validity.Invalid, "too slow")).Validity, Is.EqualTo(validity));
-
-    /// <summary>No job ends before the pool has started all that it wants to. They end in the order of their start.</summary>
     private async Task RunAsync(JobPool pool, int count, Func<string, Overload>? overloadOf = null)
     {
         var open = new Queue<(string Job, TaskCompletionSource<(string, Overload)> End)>();

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Linux.Processes;
+using RaftTorture.Scenarios.Operations;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
@@ -176,14 +177,13 @@ public enum Overload
 
 public static class OverloadExtensions
 {
-    private const int OverloadedPercent = 10;
-
     /// <param name="record">Null if the run left no result.</param>
     public static Overload ToOverload(this RunRecord? record) =>
-        record is not { LatePercent: >= OverloadedPercent } ? Overload.None
+        record is not { LatePercent: >= StallWait.OverloadedPercent } ? Overload.None
         : record.Verdict.Validity == Validity.Valid || record.Verdict.Parts.Any(IsCertainFailure) ? Overload.Harmless
         : Overload.MayHaveDecided;
 
-    private static bool IsCertainFailure(Verdict part) => part.Validity == Validity.Invalid
-        && part.Checker is not (LivenessVerdict.Name or LivenessVerdict.ProgressName or AvailabilityVerdict.Name);
+    /// <summary>A stall has outlasted the overload in its <see cref="StallWait"/>. These two only measure speed, and cannot wait.</summary>
+    private static bool IsCertainFailure(Verdict part) =>
+        part is { Validity: Validity.Invalid, Checker: not (AvailabilityVerdict.Name or OperationVerdict.SlowShutdown) };
 }

@@ -1,6 +1,5 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Engine.Jobs;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Violations;
@@ -19,9 +18,8 @@ internal static class OperationResults
         var script = record.Verdict.Parts.FirstOrDefault(part => part.Checker == OperationVerdict.Name);
         if (name == OperationTest.SingleNode.Name && script is not null && record.Receipts.IsEmpty)
             return Skipped(each, script.Summary) with { Directory = run.Directory };
-        var overload = record.ToOverload() == Overload.None ? "" : " (the machine was overloaded)";
         var warnings = OperationVerdict.WarningsOf(record.Verdict).Select(warning =>
-            new TestResult(name, new TrialOutcome.Warned(warning.Id, warning.Message + overload) { Command = RepeatCommand.For(record) }));
+            new TestResult(name, new TrialOutcome.Warned(warning.Id, warning.Message) { Command = RepeatCommand.For(record) }));
         var why = script?.Validity == run.Validity ? script.Summary : run.Sentence;
         return run with
         {

@@ -168,8 +168,8 @@ internal sealed class FinalReadsCheck(Plan plan, ICluster cluster) : IDisposable
     /// <summary>The mean gap between final reads, whatever the rate of the load was. Reads that fail back off.</summary>
     private const long MeanGapNs = 1_000_000;
 
-    private readonly CancellationTokenSource _noProgress = new();
     private readonly SortedSet<string> _unread = new(StringComparer.Ordinal);
+    private CancellationTokenSource _noProgress = new();
     private Func<HistoryEvent, IEnumerable<string>> _keysOf = _ => [];
     private TimeSpan _timeLimit;
 
@@ -204,6 +204,8 @@ internal sealed class FinalReadsCheck(Plan plan, ICluster cluster) : IDisposable
         var keys = KeysOf(workload, history);
         lock (_unread)
         {
+            _noProgress.Dispose();
+            _noProgress = new();
             (IsStream, _isServed) = (keys.Count == 0 && workload.Commits is not null, false);
             _answers = IsStream ? [] : null;
             _unread.UnionWith(keys);

@@ -176,14 +176,18 @@ internal sealed class OperationSteps(Scene scene)
     /// <summary>Waits for a condition. A crash ends the script, and the check of the processes then reports it.</summary>
     private IEnumerable<Move> Await(Func<bool> condition, Action<string> timedOut)
     {
-        var limitNs = LimitNs;
-        yield return new Move.Wait(() => condition() || CrashedNode is not null, limitNs);
+        var (sinceNs, wait) = (scene.NowNs, new StallWait());
+        yield return new Move.Call(scene.Outlast(wait, HasEnded, () => new Move.Wait(HasEnded, LimitNs)));
         if (CrashedNode is { } moved && moved == Moved)
             Fail(OperationVerdict.NotRunning, $"{moved} exited at a new address", moved);
         else if (CrashedNode is { } node)
             GiveUp($"{node} exited before the script had ended");
         else if (!condition())
-            timedOut($"{limitNs / SecondNs} s");
+            timedOut($"{(scene.NowNs - sinceNs) / SecondNs} s");
+        if (wait.IsInDoubt && CrashedNode is null)
+            Result = wait.Excuse(Result ?? new(OperationVerdict.Name, Validity.Valid, ""));
+
+        bool HasEnded() => condition() || CrashedNode is not null;
     }
 
     private IEnumerable<Move> AwaitLeaderMoves()

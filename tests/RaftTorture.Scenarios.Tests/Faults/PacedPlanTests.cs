@@ -100,16 +100,17 @@ public sealed class PacedPlanTests
         Assert.That(CampaignCase.Of(plan with { RunFlags = ["--node-count=3"] })[0].Nodes, Is.Null);
     }
 
-    /// <summary>Every operation times out. The schedule is asked as often as usual, or only twice a second.</summary>
-    [TestCase(10, Validity.Invalid)]
-    [TestCase(500, Validity.Unknown)]
-    public void An_outage_is_a_finding_unless_the_harness_itself_was_stalled(int stepMs, Validity validity)
+    /// <summary>Every operation times out. Until a given time, the schedule is asked only twice a second.</summary>
+    [TestCase(0, Validity.Invalid)]
+    [TestCase(20_000, Validity.Invalid)]
+    [TestCase(int.MaxValue, Validity.Unknown)]
+    public void An_outage_is_a_finding_unless_the_harness_itself_was_stalled_to_its_end(int lateMs, Validity validity)
     {
         var paced = ScheduleCatalog.Create(Default).Start(WorkloadCatalog.Create(Default, new PlainData()), new(ReportsLeader: true));
         var faults = paced.Faults;
-        for (var step = 1; paced.Progress()?.Summary.Contains("no client was served") != true && step * stepMs < 100_000; step++)
+        for (var ms = 10; paced.Progress()?.Summary.Contains("no client was served") != true && ms < 300_000; ms += ms < lateMs ? 500 : 10)
         {
-            var context = new Context(step * stepMs * 1_000_000L, step, [0]);
+            var context = new Context(ms * 1_000_000L, ms, [0]);
             if (paced.Load.Next(context) is Step<Operation>.Emit sent)
                 paced.Load.Observe(new(sent.Worker, sent.Item, new Completion.Unknown("timeout")));
             faults.Next(context);

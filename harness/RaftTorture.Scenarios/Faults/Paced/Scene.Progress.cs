@@ -41,11 +41,10 @@ internal sealed partial class Scene
 
     /// <summary>The longest time from the loss of a leader until its successor accepted a write; 0 before the first failover.</summary>
     private long _failoverNs;
-    private string? _outage;
+    private Verdict? _outage;
 
-    /// <summary>For how long the schedule itself did not get to run, and whether that was a tenth of an outage or more.</summary>
+    /// <summary>For how long the schedule itself did not get to run.</summary>
     private long _stalledNs;
-    private bool _wasStarved;
 
     /// <summary>
     /// Whether the schedule is waiting for a write to succeed. The time limit of the run does not end that wait, because a cluster that
@@ -63,9 +62,7 @@ internal sealed partial class Scene
     public Verdict? Progress => (_outage, _serviceChecks) switch
     {
         _ when Has(FaultKind.Corruption) => null,
-        ({ } outage, _) when _wasStarved =>
-            new(LivenessVerdict.ProgressName, Validity.Unknown, LivenessVerdict.Overloaded(outage)),
-        ({ } outage, _) => new(LivenessVerdict.ProgressName, Validity.Invalid, outage),
+        ({ } outage, _) => outage,
         (_, 0) => new(
             LivenessVerdict.ProgressName, Validity.Unknown, "no healthy majority was seen to accept requests: increase the time limit"),
         _ when _checksDuringFaults == 0 => null,
@@ -89,6 +86,19 @@ internal sealed partial class Scene
 
     /// <summary>Waits until a write succeeds. If a healthy majority accepts none within the bound, that is a finding.</summary>
     public Move AwaitService() => new Move.Call(AwaitServiceMoves());
+
+    /// <summary>Runs a wait, and repeats it while the stall lasts and overload may explain that.</summary>
+    /// <param name="round">Creates the wait of a round when that begins.</param>
+    public IEnumerable<Move> Outlast(StallWait wait, Func<bool> hasEnded, Func<Move> round)
+    {
+        long sinceNs;
+        do
+        {
+            (sinceNs, _stalledNs) = (NowNs, 0);
+            yield return round();
+        }
+        while (!hasEnded() && wait.EndRound(_stalledNs, NowNs - sinceNs));
+    }
 
     private static string Seconds(long ns) => string.Create(null, $"{ns / 1e9:0.0} s");
 
@@ -121,20 +131,30 @@ internal sealed partial class Scene
             yield break;
         }
 
-        // Only an operation that began after the bound proves an outage. Without one, the harness itself may have been too slow.
-        (IsAwaitingService, _stalledNs) = (true, 0);
-        var dueNs = Math.Max(Math.Max(sinceNs, _backoffEndNs) + BoundNs, _recoveryEndNs);
-        var limitNs = dueNs - sinceNs + BoundNs + (plan.OperationTimeoutMs * MillisecondNs);
-        yield return new Move.Wait(() => load.WasServed(majority, sinceNs) || load.WhyRefused(majority, dueNs) is not null, limitNs);
+        IsAwaitingService = true;
+        var (wait, dueNs) = (new StallWait(), 0L);
+        yield return new Move.Call(Outlast(wait, () => load.WasServed(majority, sinceNs), Round));
         IsAwaitingService = false;
-        if (load.WasServed(majority, sinceNs))
+        if (load.WasServed(majority, sinceNs) && wait.IsInDoubt)
+        {
+            _outage = wait.Excuse(new(LivenessVerdict.ProgressName, Validity.Valid, ""));
+        }
+        else if (load.WasServed(majority, sinceNs))
         {
             (_serviceChecks, _slowestNs) = (_serviceChecks + 1, Math.Max(_slowestNs, NowNs - sinceNs));
             _checksDuringFaults += majority.Length < plan.Nodes.Length ? 1 : 0;
         }
         else if (load.WhyRefused(majority, dueNs) is { } error)
         {
-            (_outage, _wasStarved) = (Outage(majority, sinceNs, error), _stalledNs * 10 >= NowNs - sinceNs);
+            _outage = wait.Excuse(new(LivenessVerdict.ProgressName, Validity.Invalid, Outage(majority, sinceNs, error)));
+        }
+
+        // Only an operation that began after the bound proves an outage. Without one, the harness itself may have been too slow.
+        Move Round()
+        {
+            dueNs = Math.Max(Math.Max(NowNs, _backoffEndNs) + BoundNs, _recoveryEndNs);
+            var limitNs = dueNs - NowNs + BoundNs + (plan.OperationTimeoutMs * MillisecondNs);
+            return new Move.Wait(() => load.WasServed(majority, sinceNs) || load.WhyRefused(majority, dueNs) is not null, limitNs);
         }
     }
 
