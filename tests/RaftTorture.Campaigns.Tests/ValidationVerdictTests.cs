@@ -156,7 +156,7 @@ public class ValidationVerdictTests : ValidationFixture
         var search = schedule.TakeNext([], limit: 1)!;
         End(schedule.TakeNext([search], limit: 1)!);
         var run = schedule.TakeNext([search], limit: 1)!;
-        End(run, LateRun(run, "liveness", Validity.Invalid));
+        End(run, LateRun(run, "availability", Validity.Invalid));
         now = TimeSpan.FromSeconds(search.TimeLimitSeconds!.Value - schedule.OrdersFor([search]).ReservedSeconds);
 
         Assert.That(now.TotalSeconds + run.TimeLimitSeconds, Is.LessThan(600));

@@ -104,7 +104,7 @@ public sealed class MethodRun
         ],
     };
 
-    /// <summary>The result of a real-time run. A stall on an overloaded machine is unresolved until it is repeated alone.</summary>
+    /// <summary>The result of a real-time run. A failure that overload may explain is unresolved until it is repeated alone.</summary>
     internal static CaseResult ResultOf(CampaignCase each, RunRecord record, Occurrence[] occurrences, bool isCutShort)
     {
         var (verdict, result) = (record.Verdict, RealCases.ResultOf(each, record, "."));
@@ -149,7 +149,7 @@ public sealed class MethodRun
             Nodes = record.Plan.Nodes.Length,
         };
 
-        bool IsCertain(Harm harm) => harm != Harm.Stall || !isLate || each.IsRepeat;
+        bool IsCertain(Harm harm) => harm != Harm.Stall || record.ToOverload() != Overload.MayHaveDecided || each.IsRepeat;
 
         static bool IsStall(Verdict part) => part.Validity == Validity.Invalid && Symptoms.HarmOf(part) == Harm.Stall;
 
