@@ -4,7 +4,7 @@ using RaftTorture.TestKit;
 
 namespace RaftTorture.Architecture.Tests;
 
-/// <summary>The role that the client of the shipped NATS target reads from the monitoring pages of the server n1.</summary>
+/// <summary>What the client of the shipped NATS target makes of the answers of the server n1.</summary>
 [Platform("Linux"), FullTier]
 public sealed class NatsStatusTests : ScriptFixture
 {
@@ -28,6 +28,20 @@ public sealed class NatsStatusTests : ScriptFixture
 
         Assert.That(Run("sh", "-c", $"echo L | python3 \"$0\" 127.0.0.1 0 leader {port} n1", client), Is.EqualTo((0, $"{role}\n")));
         await served;
+    }
+
+    [Test]
+    public void A_wrong_last_sequence_is_no_definite_failure_because_a_deposed_leader_may_report_it([Values(10071, 10164)] int code)
+    {
+        var script = $$$"""
+            import runpy, sys, types
+            client = runpy.run_path(sys.argv.pop(1))
+            refuses = types.SimpleNamespace(request=lambda *_: {"error": {"err_code": {{{code}}} }})
+            print(client["publish"](refuses, "k", "v").split()[0])
+            """;
+        var client = Path.Combine(Repository.Root.FullName, "harness/targets/nats/bucket.py");
+
+        Assert.That(Run("sh", "-c", "python3 -c \"$0\" \"$1\" host 0 leader 0 n1 < /dev/null", script, client), Is.EqualTo((0, "INFO\n")));
     }
 
     private static async Task Serve(TcpListener monitor, params string[] pages)

@@ -14,8 +14,6 @@ LOG = "log"
 MAX_POLLED = 50
 MAX_REPLICAS = 5
 NO_MESSAGE_FOUND = 10037
-# "wrong last sequence: 7", and the same without a number if another write to the key is under way.
-WRONG_LAST_SEQUENCE = (10071, 10164)
 
 
 class Refused(Exception):
@@ -29,23 +27,24 @@ class Lost(Exception):
 class Connection:
     """NATS's client protocol: https://docs.nats.io/reference/reference-protocols/nats-protocol"""
 
-    def __init__(self, host, port):
+    def __init__(self, host: str, port: str) -> None:
         try:
-            self.socket = socket.create_connection((host, port), timeout=2)
+            self.socket = socket.create_connection((host, int(port)), timeout=2)
             self.lines = self.socket.makefile("rb")
             self.inbox = "_INBOX." + os.urandom(8).hex()
             self.numbers = itertools.count()
             if not self.lines.readline().startswith(b"INFO"):
                 raise Refused("no greeting")
-            options = {"verbose": False, "pedantic": False, "headers": True, "no_responders": True, "lang": "python", "version": "1", "protocol": 1}
+            options = {"verbose": False, "pedantic": False, "headers": True, "no_responders": True,
+                       "lang": "python", "version": "1", "protocol": 1}
             self.send(f"CONNECT {json.dumps(options)}\r\nSUB {self.inbox}.* 1\r\n".encode())
         except OSError as failure:
             raise Refused(f"cannot connect: {failure}") from failure
 
-    def send(self, data):
+    def send(self, data: bytes) -> None:
         self.socket.sendall(data)
 
-    def request(self, subject, payload, headers=None, timeout=5):
+    def request(self, subject: str, payload: bytes, headers: dict | None = None, timeout: float = 5) -> dict:
         """The answer to a message, as JSON."""
         reply = f"{self.inbox}.{next(self.numbers)}"
         deadline = time.monotonic() + timeout
@@ -80,8 +79,8 @@ class Connection:
             raise Lost(str(failure) or type(failure).__name__) from failure
 
 
-def latest(connection, key):
-    """The newest value of a key and its sequence number, as the stream's leader has them. None if there is no value, and 0 if there never was one."""
+def latest(connection: Connection, key: str) -> tuple[str | None, int]:
+    """The newest value of a key and its sequence number at the stream's leader. None if there is no value, and 0 if there never was one."""
     answer = connection.request(f"$JS.API.STREAM.MSG.GET.{STREAM}", json.dumps({"last_by_subj": f"$KV.{BUCKET}.{key}"}).encode())
     if "error" in answer:
         if answer["error"].get("err_code") == NO_MESSAGE_FOUND:
@@ -92,19 +91,18 @@ def latest(connection, key):
     return None if is_deleted else base64.b64decode(message.get("data", "")).decode(), message["seq"]
 
 
-def publish(connection, key, value, headers=None):
+def publish(connection: Connection, key: str, value: str, headers: dict | None = None) -> str:
     answer = connection.request(f"$KV.{BUCKET}.{key}", value.encode(), headers)
-    if "error" not in answer:
-        return "OK"
-    # The only errors that say that the message was not stored. The others may come after it was proposed to the replicas.
-    return ("FAIL " if answer["error"].get("err_code") in WRONG_LAST_SEQUENCE else "INFO ") + json.dumps(answer["error"])
+    # No error is definite, not even "wrong last sequence". A message reaches every server that believes that it leads the stream.
+    # A deposed leader can refuse it first, while the new one stores it.
+    return "INFO " + json.dumps(answer["error"]) if "error" in answer else "OK"
 
 
-def read(connection, key, reads):
-    """The leader does not ask the replicas, so its answer may be old. With "confirmed" the value is written again if it still is the newest."""
+def read(connection: Connection, key: str, reads: str) -> str:
+    """The leader asks no replica, so its answer may be old. With "confirmed" the value is written again if it still is the newest."""
     found, sequence = latest(connection, key)
     if reads == "confirmed":
-        headers = {"Nats-Expected-Last-Subject-Sequence": sequence, **({"KV-Operation": "DEL"} if found is None else {})}
+        headers = {"Nats-Expected-Last-Subject-Sequence": str(sequence), **({"KV-Operation": "DEL"} if found is None else {})}
         result = publish(connection, key, found or "", headers)
         if result != "OK":
             raise Refused(f"not confirmed: {result}")
@@ -166,7 +164,7 @@ def role(host: str, port: str, node: str) -> str:
     return f"{'LEADER' if leads else 'FOLLOWER'} {term} {applied}".strip()
 
 
-def perform(connection, words, reads):
+def perform(connection: Connection, words: list[str], reads: str) -> str:
     if words[0] == "STEPDOWN":
         return step_down(connection)
     if words[0] == "SEND":
@@ -190,8 +188,8 @@ def perform(connection, words, reads):
     return publish(connection, words[1], words[3], {"Nats-Expected-Last-Subject-Sequence": sequence})
 
 
-def serve(host, port, reads, monitor_port, node):
-    connection = None
+def serve(host: str, port: str, reads: str, monitor_port: str, node: str) -> None:
+    connection: Connection | None = None
     for line in sys.stdin:
         if line.strip() == "L":
             print(role(host, monitor_port, node), flush=True)
@@ -205,7 +203,7 @@ def serve(host, port, reads, monitor_port, node):
         print(result, flush=True)
 
 
-def create(host, port, nodes, workload, storage):
+def create(host: str, port: str, nodes: str, workload: str, storage: str) -> None:
     """Creates the bucket as NATS's own clients do, but with reads that only the leader answers. A log keeps every message."""
     settings = {
         "name": STREAM, "subjects": [f"$KV.{BUCKET}.>", LOG],
