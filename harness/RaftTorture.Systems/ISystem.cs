@@ -80,6 +80,9 @@ public interface ISystem
     /// <summary>Whether acknowledged writes should survive a crash of all nodes. If false, the harness never kills nodes.</summary>
     bool IsDurable => true;
 
+    /// <summary>Whether it acknowledges writes before their fsync by design. The harness then kills nodes, but cuts no power.</summary>
+    internal bool DelaysFsync => false;
+
     /// <summary>
     /// The files that the fault <c>corruption</c> may damage, as globs relative to a node's data directory: <c>*</c> and <c>?</c> match
     /// within a name, <c>**</c> across directories. Without any, the fault is refused.

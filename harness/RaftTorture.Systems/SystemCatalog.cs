@@ -44,9 +44,9 @@ public static class SystemCatalog
     private static SystemFactory Of(Plan plan, bool mayBeIncomplete)
     {
         var name = FromAnywhere(plan.System);
-        var kind = Create(name.Name, name.Versions.FirstOrDefault(), mayBeIncomplete) with
+        var kind = Create(name, name.Versions.FirstOrDefault(), mayBeIncomplete) with
         {
-            Other = name.Versions is [_, var second] ? Create(name.Name, second, mayBeIncomplete) : null,
+            Other = name.Versions is [_, var second] ? Create(name, second, mayBeIncomplete) : null,
         };
         kind.Demand(plan);
         return kind;
@@ -108,13 +108,15 @@ public static class SystemCatalog
         return name with { Versions = [.. name.Versions.Select(each => SystemName.IsPath(each) ? Path.GetFullPath(each) : each)] };
     }
 
-    private static SystemFactory Create(string name, string? version, bool mayBeIncomplete)
+    private static SystemFactory Create(SystemName asked, string? version, bool mayBeIncomplete)
     {
+        var name = asked.Name;
         if (BuiltIn.FirstOrDefault(system => system.Name == name) is { } builtIn)
             return builtIn.In(version);
         if (TargetFileOf(name) is { } file)
         {
-            var described = DescribedSystem.KindOf(name, new TargetSource(file, version) { MayBeIncomplete = mayBeIncomplete });
+            var source = new TargetSource(file, version) { MayBeIncomplete = mayBeIncomplete, Versions = asked.Versions };
+            var described = DescribedSystem.KindOf(name, source);
             return described with { Audience = () => new(IsShipped(name) ? SystemSource.BuiltIn : SystemSource.TargetFile) };
         }
 

@@ -115,6 +115,8 @@ public sealed class ProgramSystem(params ImmutableArray<string> command) : ISyst
     Task<NodeStatus?> ISystem.ObserveAsync(NodeEndpoint endpoint, CancellationToken cancellation) =>
         Nodes.ObserveAsync(endpoint, cancellation);
 
+    bool ISystem.DelaysFsync => Nodes.DelaysFsync;
+
     string? ISystem.WhyStatusIsLate(NodeEndpoint endpoint) => Nodes.WhyStatusIsLate(endpoint);
 
     IReadOnlyList<string> ISystem.UnreadableFields => Nodes.UnreadableFields;

@@ -126,6 +126,8 @@ internal sealed class WorldAbilities(IReadOnlyDictionary<FaultKind, Ability> fou
                 $"{WorldCatalog.AdviceToOmit()}, or describe 'clock' in a target file");
         }
 
+        if (kind == FaultKind.Power && system.DelaysFsync)
+            return Ability.Missing($"{system.Name} declares that it delays its fsyncs", WorldCatalog.AdviceToOmit());
         return !system.IsDurable && NeedDurability.Contains(kind)
             ? Ability.Missing($"{system.Name} declares that it does not keep data across restarts", WorldCatalog.AdviceToOmit())
             : null;

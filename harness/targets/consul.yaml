@@ -34,8 +34,8 @@ operator:
   # The leader derives the Raft configuration from gossip, so a server leaves and joins by itself. Autopilot promotes it.
   remove: {signal: SIGINT}
   join: []
-  # Leadership transfers need Consul 1.15 or later. Turn them on with --system-option transfer=curl.
-  transfer: ["{option:transfer=none|curl}", -sSf, --noproxy, "*", -X, POST,
+  # Leadership transfers need Consul 1.15 or later.
+  transfer: ["{option:transfer=none|curl since 1.15}", -sSf, --noproxy, "*", -X, POST,
     "http://{ip}:{port.client}/v1/operator/raft/transfer-leader?id=00000000-0000-0000-0000-00000000000{member.number}"]
   snapshot: [curl, -sSf, --noproxy, "*", -o, /dev/null, "http://{ip}:{port.client}/v1/snapshot?stale"]
 clock: {path: /v1/agent/self}

@@ -17,6 +17,8 @@ client: [/usr/bin/python3, -S, "{here}/dqlite.py", "{ip}", "{port.peer}", "{data
 after-start:
   once: [/usr/bin/python3, -S, "{here}/dqlite.py", "{first.ip}", "{port.peer}", "{data}", create]
 delete: client
+# The leader reads without asking a quorum, as documented. The option changes only what is demanded of its reads.
+stale-reads: {when: "{option:reads=stale|fresh}", is: stale}
 leader: client
 # dqlite reports no applied index, so a digest could not be compared. It has no local reads and no snapshot command.
 # The demo keeps 8,192 entries after a snapshot. Installations need a build that keeps fewer, by dqlite_node_set_snapshot_params.

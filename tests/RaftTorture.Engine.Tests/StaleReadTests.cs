@@ -47,6 +47,19 @@ public sealed class StaleReadTests
     }
 
     [Test]
+    public async Task A_node_that_stays_behind_in_a_healthy_cluster_is_a_finding_even_if_it_recovers_later()
+    {
+        using var store = new Store();
+        var isCured = false;
+        var watcher = new Watcher { OnPhase = phase => isCured |= phase == Phase.Heal };
+        var plan = Promised with { LivenessSeconds = 2, QuietSeconds = 3, RateHz = 200 };
+
+        await store.RunAsync(plan, Lagging(() => isCured ? null : Value.Absent), watcher);
+
+        Assert.That(store.CheckAgain().Verdict.Violations().Select(each => each.Class), Has.Member(ViolationClass.LostWrite));
+    }
+
+    [Test]
     public async Task One_read_of_a_value_that_nobody_wrote_is_a_finding_and_stops_the_run()
     {
         using var store = new Store();
@@ -74,8 +87,9 @@ public sealed class StaleReadTests
 
     [TestCase("consul.yaml", "reads=consistent", false)]
     [TestCase("consul.yaml", "reads=stale", true)]
-    [TestCase("rqlite.yaml", "reads=weak", true)]
+    [TestCase("rqlite/rqlite.yaml", "reads=weak", true)]
     [TestCase("nats/nats.yaml", "reads=confirmed", false)]
+    [TestCase("dqlite.yaml", "reads=stale", true)]
     [TestCase("vault.yaml", "reads=fresh", false)]
     [TestCase("zookeeper", "reads=local", true)]
     public void The_promise_of_a_shipped_system_follows_its_option(string system, string option, bool expected)

@@ -17,6 +17,17 @@ public sealed class NodeAbilitiesTests
     public async Task A_program_without_help_has_no_abilities() =>
         Assert.That(await NodeAbilities.AskAsync("/bin/true"), Is.EqualTo(NodeAbilities.None));
 
+    [Test]
+    public async Task NATS_gets_kills_but_no_power_cuts_unless_it_is_told_to_fsync([Values("default", "always")] string sync)
+    {
+        var plan = new Scenarios.Plans.Plan { Seed = 1, System = "nats", SystemOptions = [$"sync={sync}"] };
+
+        var abilities = await LocalWorld.AbilitiesAsync(Systems.SystemCatalog.Of(plan).Make(new(plan)), asked: [], default);
+
+        Assert.That(abilities.WhyUnsupported(FaultKind.Kill), Is.Null);
+        Assert.That($"{abilities.WhyUnsupported(FaultKind.Power)}".Contains("fsync"), Is.EqualTo(sync == "default"));
+    }
+
     [TestCase(FaultKind.Transfer)]
     [TestCase(FaultKind.Snapshot)]
     [TestCase(FaultKind.Membership)]

@@ -195,6 +195,8 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
     public bool IsDurable => target.IsDurable;
 
+    public bool DelaysFsync => target.DelaysFsync;
+
     public bool MayLeaveFiles => target.Directory is null;
 
     public IReadOnlyList<string> UnreadableFields => _monitor.UnreadableFields;
@@ -578,7 +580,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     /// Describes the installed program. The command's second word counts as part of it if it is a file next to the target file, such as a
     /// script.
     /// </summary>
-    private static Installation InstallationOf(TargetFile target)
+    public static Installation InstallationOf(TargetFile target)
     {
         var files = Example(target.Command, target).Take(2)
             .Where((word, index) => index == 0 || word.StartsWith($"{target.Here}/", StringComparison.Ordinal));

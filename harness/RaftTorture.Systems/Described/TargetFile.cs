@@ -115,6 +115,9 @@ internal sealed record TargetFile
     /// <summary>Whether acknowledged writes survive a crash of all nodes.</summary>
     public bool IsDurable { get; init; } = true;
 
+    /// <inheritdoc cref="ISystem.DelaysFsync"/>
+    public bool DelaysFsync { get; init; }
+
     /// <inheritdoc cref="ISystem.DataFiles"/>
     public ImmutableArray<string> DataFiles { get; init; } = [];
 

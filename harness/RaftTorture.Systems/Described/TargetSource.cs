@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
+using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
 using YamlDotNet.RepresentationModel;
@@ -15,22 +17,54 @@ namespace RaftTorture.Systems.Described;
 /// <param name="Version">A version, the path of a program, or null for the default.</param>
 internal sealed partial record TargetSource(string File, string? Version)
 {
+    /// <summary>By version command. A file is read many times, and a command may take long.</summary>
+    private static readonly ConcurrentDictionary<string, System.Version?> Installed = new();
+
+    /// <summary>Both versions of a mixed cluster. They share their options, so the older one decides the defaults.</summary>
+    public ImmutableArray<string> Versions { get; init; } = [];
+
     /// <summary>Whether the file may lack what <c>target check</c> can find by experiment.</summary>
     public bool MayBeIncomplete { get; init; }
 
     /// <param name="plan">Sets the options of the file; null for their defaults.</param>
     /// <param name="inCode">See <see cref="TargetYaml.Parse"/>.</param>
     /// <exception cref="PlanException">The file cannot be read, or is invalid. The message has the line and the problem.</exception>
-    public TargetFile Read(Plan? plan = null, TargetFile? inCode = null)
+    public TargetFile Read(Plan? plan = null, TargetFile? inCode = null) => Parse(ReadWithDefaults(), plan, inCode);
+
+    /// <summary>The options that the file has.</summary>
+    /// <inheritdoc cref="Read"/>
+    public ImmutableArray<SystemOption> ReadOptions() => OptionPlaceholder.In(Fill(ReadWithDefaults()), File);
+
+    private TargetFile Parse(string yaml, Plan? plan, TargetFile? inCode)
     {
-        var yaml = ReadText();
         var target = TargetYaml.Parse(OptionPlaceholder.Fill(Fill(yaml), plan), File, inCode, MayBeIncomplete);
         return Version is null || UsesVersion(yaml, plan) ? target : WithProgram(target, Version);
     }
 
-    /// <summary>The options that the file has.</summary>
-    /// <inheritdoc cref="Read"/>
-    public ImmutableArray<SystemOption> ReadOptions() => OptionPlaceholder.In(Fill(ReadText()), File);
+    private string ReadWithDefaults()
+    {
+        var yaml = ReadText();
+        var sources = Versions.Select(version => this with { Version = version }).DefaultIfEmpty(this);
+        return OptionPlaceholder.ChooseDefaults(yaml, () => sources.Select(source => source.FindInstalled(yaml)).Order().First());
+    }
+
+    /// <summary>The version that <c>version-command</c> prints; null if there is none. The run itself reports why.</summary>
+    private System.Version? FindInstalled(string yaml)
+    {
+        try
+        {
+            var program = DescribedSystem.InstallationOf(Parse(OptionPlaceholder.ChooseDefaults(yaml, () => null), null, null));
+            return program.VersionCommand.IsEmpty ? null : Installed.GetOrAdd(string.Join('\0', program.VersionCommand), _ =>
+            {
+                var line = Task.Run(() => program.VerifyAsync(CancellationToken.None)).GetAwaiter().GetResult();
+                return System.Version.TryParse(VersionNumber().Match(line ?? "").Value, out var version) ? version : null;
+            });
+        }
+        catch (Exception failure) when (failure is ClusterException or PlanException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>
     /// Whether the version changes what is tested. It does not in a comment, or in a field that only describes the system.
@@ -92,4 +126,7 @@ internal sealed partial record TargetSource(string File, string? Version)
 
     [GeneratedRegex(@"\{version(:(?<default>[^{}]*))?\}", RegexOptions.ExplicitCapture)]
     private static partial Regex Place();
+
+    [GeneratedRegex(@"\d+(\.\d+){1,2}", RegexOptions.ExplicitCapture)]
+    private static partial Regex VersionNumber();
 }

@@ -24,7 +24,7 @@ internal static class TargetYaml
         "proto", "proto-path", Functions.Delete, "detects-duplicates",
         "user", "data", "compose", "peer-separator", "max-value-bytes", "status-checks", "expected", "fail-on", "wall-clocks",
         "disk-size-mib", "witnesses", "operations", "liveness-seconds", "stdin", "key-ttl-seconds", "max-clock-jump-seconds",
-        "stale-reads",
+        "stale-reads", "monotonic-reads", "delayed-fsync",
     ];
 
     /// <summary>The fields that may have the value <c>client</c>.</summary>
@@ -71,6 +71,7 @@ internal static class TargetYaml
             StartsInOrder = fields.Choice("start", "together", "in-order") == "in-order",
             HasEmptyInput = fields.Choice("stdin", "open", "empty") == "empty",
             IsDurable = fields.Boolean("durable") ?? true,
+            DelaysFsync = IsSet(fields, "delayed-fsync"),
             Ready = new ReadyForm(ports[TargetFile.ClientPort], null, ReadyForm.UsualPatience),
         };
         var words = new TemplateParser(fields, target);
@@ -240,7 +241,8 @@ internal static class TargetYaml
                 : fields.Texts("fail-on"),
             Operations = OperationsOf(fields.Fields("operations")?.Only("stop-signal", "stop-timeout-seconds", "downgrade")),
             Witnesses = fields.Texts("witnesses"),
-            AllowsStaleReads = AllowsStaleReads(fields),
+            AllowsStaleReads = IsSet(fields, "stale-reads"),
+            HasMonotonicReads = fields.Boolean("monotonic-reads") ?? false,
             SynchronizesWallClocks = fields.Choice("wall-clocks", "independent", "synchronized") == "synchronized",
             KeyTtlSeconds = fields.Number("key-ttl-seconds", min: 1),
             MaxClockJumpSeconds = fields.Number("max-clock-jump-seconds"),
@@ -254,15 +256,15 @@ internal static class TargetYaml
     }
 
     /// <summary>The field is a boolean, or compares the value of an option, whose placeholder is filled in by now.</summary>
-    private static bool AllowsStaleReads(YamlFieldReader fields)
+    private static bool IsSet(YamlFieldReader fields, string name)
     {
-        if (fields.Find("stale-reads") is not YamlMappingNode)
-            return fields.Boolean("stale-reads") ?? false;
-        var condition = fields.Fields("stale-reads")!.Only("when", "is");
+        if (fields.Find(name) is not YamlMappingNode)
+            return fields.Boolean(name) ?? false;
+        var condition = fields.Fields(name)!.Only("when", "is");
         var value = condition.Demand("when");
         return condition.Has("is")
             ? condition.Texts("is").Contains(value)
-            : throw condition.Refusal("stale-reads needs an 'is': the values of 'when' with which reads may be stale");
+            : throw condition.Refusal($"{name} needs an 'is': the values of 'when' with which it is true");
     }
 
     private static OperationSettings OperationsOf(YamlFieldReader? fields) => new()

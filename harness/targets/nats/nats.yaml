@@ -4,7 +4,7 @@ name: nats
 install: apt-get install nats-server python3
 version-command: ["{version:nats-server}", --version]
 command: ["{version:nats-server}", --server_name, "{node}", --addr, "{ip}", --port, "{port.client}", --http_port, "{port.monitor}",
-  --jetstream, --store_dir, "{data}", --config, "{here}/sync-{option:sync=default|always}.conf",
+  --jetstream, --store_dir, "{data}", --config, "{here}/sync-{option:sync=default|always since 2.10}.conf",
   --cluster_name, test, --cluster, "nats://{ip}:{port.peer}", --routes, "{peers}"]
 peer: "nats://{ip}:{port.peer}"
 directory: "{data}"
@@ -23,6 +23,9 @@ client: [/usr/bin/python3, -S, "{here}/bucket.py", "{ip}", "{port.client}", "{op
   "{port.monitor}", "{node}"]
 workloads: [register, log]
 stale-reads: {when: "{option:reads=leader|confirmed}", is: leader}
+# NATS documents monotonic reads, and that it fsyncs only every two minutes unless it is told otherwise.
+monotonic-reads: true
+delayed-fsync: {when: "{option:sync=default|always since 2.10}", is: default}
 delete: client
 # The role and the term are those of the stream's Raft group. The cluster's own leader may be another node.
 # They come from /raftz, which exists from version 2.10.17 on. Earlier versions report only the leader, in /jsz.

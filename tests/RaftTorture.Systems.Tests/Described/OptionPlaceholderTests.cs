@@ -31,6 +31,14 @@ public sealed class OptionPlaceholderTests
         Assert.That(() => ArgumentsOf(Target.Replace("also={option:sync=later", "also={option:sync=soon")), Throws.TypeOf<PlanException>().With.Message.Contains("the same values"));
     }
 
+    [Platform(Exclude = "Win")]
+    [TestCase("raft v2.9.10", ExpectedResult = "--sync=later")]
+    [TestCase("raft v2.10.0 go1.2", ExpectedResult = "--sync=always")]
+    [TestCase("raft v2.10.0", "sync=later", ExpectedResult = "--sync=later")]
+    [TestCase("unknown", ExpectedResult = "--sync=later")]
+    public string A_value_is_the_default_from_its_version_on(string printed, params string[] options) =>
+        ArgumentsOf($"{Target.Replace("|always", "|always since 2.10")}\nversion-command: [echo, {printed}]", options)[0];
+
     [TestCase("transfer=none", ExpectedResult = false)]
     [TestCase("transfer=curl", ExpectedResult = true)]
     public bool An_option_can_leave_out_an_operator_command(string option)

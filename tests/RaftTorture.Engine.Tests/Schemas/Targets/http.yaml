@@ -83,6 +83,8 @@ operations: {stop-signal: SIGINT, stop-timeout-seconds: 30, downgrade: true}
 wall-clocks: synchronized
 key-ttl-seconds: 86400
 stale-reads: {when: "{option:reads=log|local}", is: local}
+monotonic-reads: true
+delayed-fsync: {when: "{option:sync=always|never}", is: never}
 max-clock-jump-seconds: 1800
 disk-size-mib: 1024
 liveness-seconds: 60

@@ -1,10 +1,11 @@
 # A table in rqlite, which replicates SQLite with hashicorp/raft. Tried with 10.2.7.
 name: rqlite
 install: put rqlited from https://github.com/rqlite/rqlite/releases on the PATH, and apt-get install curl
-version-command: [rqlited, -version]
+version-command: ["{version:rqlited}", -version]
 # By default a node takes a snapshot only every 8,192 entries, which few tests would reach.
-command: [rqlited, -node-id, "{node}", -http-addr, "{ip}:{port.client}", -raft-addr, "{ip}:{port.peer}",
-  -bootstrap-expect, "{count}", -join, "{peers}", -raft-snap, "100", -raft-snap-int, 1s, -raft-log-level, INFO, "{data}"]
+command: [sh, "{here}/node.sh", "{data}", "{option:promote=none|curl since 10.6}", "{version:rqlited}", -node-id, "{node}",
+  -http-addr, "{ip}:{port.client}", -raft-addr, "{ip}:{port.peer}", -bootstrap-expect, "{count}", -join, "{peers}",
+  -raft-snap, "100", -raft-snap-int, 1s, -raft-log-level, INFO]
 directory: "{data}"
 ports: {client: 4001, peer: 4002}
 after-start:
@@ -32,8 +33,10 @@ operator:
     "http://{ip}:{port.client}/leader?wait"]
   snapshot: [curl, -sSf, --noproxy, "*", -X, POST, "http://{ip}:{port.client}/snapshot?trailing_logs=1"]
   remove: [curl, -sSf, --noproxy, "*", -X, DELETE, --data, '{"id": "{member}"}', "http://{ip}:{port.client}/remove"]
-  # A new node joins by itself, through the addresses of -join.
-  join: []
+  # A new node joins by itself, through the addresses of -join. From 10.6 on it joins without a vote, and is then promoted.
+  join: [-raft-non-voter]
+  promote: ["{option:promote=none|curl since 10.6}", -sSf, --noproxy, "*", --data, '{"id": "{member}"}',
+    "http://{ip}:{port.client}/promote"]
 
 # A `linearizable` read asks a quorum, and a `strong` one goes through the log. With `weak`, a leader answers without asking anyone.
 stale-reads: {when: "{option:reads=linearizable|strong|weak}", is: weak}
