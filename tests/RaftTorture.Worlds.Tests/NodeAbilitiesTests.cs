@@ -18,14 +18,16 @@ public sealed class NodeAbilitiesTests
         Assert.That(await NodeAbilities.AskAsync("/bin/true"), Is.EqualTo(NodeAbilities.None));
 
     [Test]
-    public async Task NATS_gets_kills_but_no_power_cuts_unless_it_is_told_to_fsync([Values("default", "always")] string sync)
+    public async Task A_system_that_delays_its_fsyncs_gets_kills_but_no_power_cuts([Values] bool delays)
     {
-        var plan = new Scenarios.Plans.Plan { Seed = 1, System = "nats", SystemOptions = [$"sync={sync}"] };
+        using var directory = new WorldKit.TemporaryDirectory();
+        var plan = new Scenarios.Plans.Plan { Seed = 1, System = Path.Combine(directory.Path, "mine.yaml") };
+        File.WriteAllText(plan.System, $"command: [raft]\nports: {{client: 80}}\nclient: [my-client]\ndelayed-fsync: {delays}");
 
         var abilities = await LocalWorld.AbilitiesAsync(Systems.SystemCatalog.Of(plan).Make(new(plan)), asked: [], default);
 
         Assert.That(abilities.WhyUnsupported(FaultKind.Kill), Is.Null);
-        Assert.That($"{abilities.WhyUnsupported(FaultKind.Power)}".Contains("fsync"), Is.EqualTo(sync == "default"));
+        Assert.That($"{abilities.WhyUnsupported(FaultKind.Power)}".Contains("fsync"), Is.EqualTo(delays));
     }
 
     [TestCase(FaultKind.Transfer)]

@@ -199,7 +199,8 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
     {
         var failed = Failure.Episodes[^1];
         var (before, faults) = (Failure.Steps.ElementAtOrDefault(Failure.Episodes.Length - 1) ?? [], control.Faults);
-        if (control.Activity != failed.Activity || faults.Length != failed.Faults.Length || !Settings(control).SequenceEqual(Settings(failed)))
+        var isSameTest = control.Activity == failed.Activity && Settings(control).SequenceEqual(Settings(failed));
+        if (!isSameTest || faults.Length != failed.Faults.Length)
             return control;
         foreach (var (_, index) in StepSearch.NumberedFaults([failed]))
         {

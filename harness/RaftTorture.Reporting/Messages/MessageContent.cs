@@ -8,7 +8,7 @@ using RaftTorture.Scenarios.Masking;
 namespace RaftTorture.Reporting.Messages;
 
 /// <summary>Copies what Raft needs of a message for a report, within a limited size.</summary>
-/// <remarks>A secret can have any name and encoding, and reports are uploaded. So a value is omitted unless it is known to be none.</remarks>
+/// <remarks>A secret can have any name and encoding, so a value is omitted unless its form or its place shows that it is none.</remarks>
 internal sealed partial class MessageContent
 {
     private const int MaxChars = 8_000, MaxNameChars = 40, MaxDepth = 16;

@@ -36,8 +36,11 @@ public sealed class OptionPlaceholderTests
     [TestCase("raft v2.10.0 go1.2", ExpectedResult = "--sync=always")]
     [TestCase("raft v2.10.0", "sync=later", ExpectedResult = "--sync=later")]
     [TestCase("unknown", ExpectedResult = "--sync=later")]
-    public string A_value_is_the_default_from_its_version_on(string printed, params string[] options) =>
-        ArgumentsOf($"{Target.Replace("|always", "|always since 2.10")}\nversion-command: [echo, {printed}]", options)[0];
+    public string A_value_is_the_default_from_its_version_on(string printed, params string[] options)
+    {
+        var installed = Target.Replace("\"raft\"", "sh").Replace("|always", "|always since 2.10");
+        return ArgumentsOf($"{installed}\nversion-command: [echo, {printed}]", options)[0];
+    }
 
     [TestCase("transfer=none", ExpectedResult = false)]
     [TestCase("transfer=curl", ExpectedResult = true)]

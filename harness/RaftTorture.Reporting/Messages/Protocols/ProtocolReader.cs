@@ -59,7 +59,7 @@ internal sealed record WireMessage(PeerMessageKind Kind, long Start, long End, s
 
     public IReadOnlyList<(string Name, string Value)> Headers { get; init; } = [];
 
-    /// <summary>The status of a reply that reports a failure; otherwise null. It has no text of the node's, which may quote a secret.</summary>
+    /// <summary>The status of a failed reply; otherwise null. It has no text of the node's, which may quote a secret.</summary>
     public string? Error { get; init; }
 
     /// <summary>Whether nothing is known of it but its name.</summary>
