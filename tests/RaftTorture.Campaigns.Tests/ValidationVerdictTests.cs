@@ -146,7 +146,7 @@ public class ValidationVerdictTests : ValidationFixture
         var outcome = await PlayAsync(each => each switch
         {
             { IsRepeat: true } => repeat == "misses" ? LateRun(each, "faults", Validity.Unknown) : LateRun(each, "liveness", validity),
-            { Method: Method.Run, Seed: 1 } => LateRun(each, "liveness", Validity.Invalid),
+            { Method: Method.Run, Seed: 1 } => LateRun(each, "availability", Validity.Invalid),
             _ => null,
         });
 
