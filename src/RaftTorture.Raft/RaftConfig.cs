@@ -50,18 +50,6 @@ public sealed record RaftConfig
     public long MaxBytesInFlight { get; init; } = 16 * 1024 * 1024;
 
     /// <summary>
-    /// Restores a bug of version 0.1.0: while the leader probes, all entries after the match index count as in flight. A new leader with a
-    /// long log then sends nothing until its first heartbeat. Only the simulator sets this, to replay plans recorded with that version.
-    /// </summary>
-    public bool CountsUnmatchedAsInFlight { get; init; }
-
-    /// <summary>
-    /// Restores an old bug: the replica's log time is never behind its monotonic clock, so a leader with a longer uptime expires live
-    /// sessions. Only the simulator sets this, so that recorded plans and seeds give the same runs.
-    /// </summary>
-    public bool CountsUptimeAsLogTime { get; init; }
-
-    /// <summary>
     /// Maximum payload bytes that a leader holds uncommitted. See <see cref="RaftRules.HasRoom"/>.
     /// </summary>
     public long MaxUncommittedBytes { get; init; } = 64 * 1024 * 1024;

@@ -96,7 +96,7 @@ public sealed partial class RaftCore
     /// </remarks>
     private ImmutableArray<Entry> EntriesFor(Progress follower)
     {
-        var settled = follower.IsProbing && !_config.CountsUnmatchedAsInFlight ? follower.Next.Previous : follower.Match;
+        var settled = follower.IsProbing ? follower.Next.Previous : follower.Match;
         var inFlight = _rules.InFlight(settled, follower.Next);
         var roomBytes = _config.MaxBytesInFlight - _log.BytesBetween(settled, follower.Next.Previous);
         return inFlight >= _config.MaxEntriesInFlight || roomBytes <= 0

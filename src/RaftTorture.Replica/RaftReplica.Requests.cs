@@ -9,7 +9,6 @@ namespace RaftTorture.Replica;
 public sealed partial class RaftReplica
 {
     private readonly LogClock _logClock = new();
-    private readonly bool _countsUptimeAsLogTime;
 
     // The reads and proposals of the current batch, which are each submitted in one step. Empty between batches.
     private readonly List<long> _reads = [];
@@ -18,7 +17,7 @@ public sealed partial class RaftReplica
     /// <param name="isOwn">Whether this server wrote the timestamp, as the leader of the current term.</param>
     private void SetLogClock(long logTimeMs, bool isOwn)
     {
-        if (isOwn || _countsUptimeAsLogTime)
+        if (isOwn)
             _logClock.Hear(logTimeMs, _options.NowMs());
         else
             _logClock.Follow(Math.Max(logTimeMs, _machine.TimeMs), _options.NowMs());

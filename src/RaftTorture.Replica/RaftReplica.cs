@@ -44,7 +44,6 @@ public sealed partial class RaftReplica
         _core = new RaftCore(config, rules, storage.Recovered);
         _machine = MachineOf(storage.Recovered.Snapshot);
         AppliedIndex = storage.Recovered.Snapshot.LastIndex;
-        _countsUptimeAsLogTime = config.CountsUptimeAsLogTime;
         SetLogClock(_machine.TimeMs, isOwn: false);
         _outbox.Configured(_core.Configuration);
         _options.Observer?.Started(_core, storage.Recovered, StateHash);

@@ -11,18 +11,8 @@ namespace RaftTorture.Simulation.Runs;
 /// </summary>
 public sealed record RunPlan
 {
-    /// <summary>The revision of plans that are generated from a seed, and the highest supported revision.</summary>
-    public const int DefaultRevision = 2, LatestRevision = 3;
-
     /// <summary>Decides every delay, loss, timeout and command.</summary>
     public required ulong Seed { get; init; }
-
-    /// <summary>
-    /// The simulator revision that the plan was written for, so that recorded runs stay the same. Revision 1 is that of version 0.1.0:
-    /// nodes have <see cref="RaftConfig.CountsUnmatchedAsInFlight"/>, <see cref="RefusalIsFinal"/> is not checked, and the run ends when
-    /// the members agree. Before revision 3, nodes have <see cref="RaftConfig.CountsUptimeAsLogTime"/>.
-    /// </summary>
-    public int Revision { get; init; } = DefaultRevision;
 
     /// <summary>The number of founding members.</summary>
     public int Nodes { get; init; } = 3;
@@ -122,8 +112,6 @@ public sealed record RunPlan
     /// <summary>By default a cluster tolerates one lost disk: the other nodes must hold all committed entries and form a quorum.</summary>
     internal int DisksToLose => MaxDisksLost ?? (Nodes >= 3 ? 1 : 0);
 
-    internal bool IsFirstRevision => Revision == 1;
-
     /// <summary>The seed first, then the servers and each setting that differs from its default.</summary>
     public override string ToString() =>
         $"seed {Seed}: {string.Join("; ", RunNarrative.SettingsOf(this).Select(line => line.Trim()))}; "
@@ -150,8 +138,6 @@ public sealed record RunPlan
         MaxEntriesInFlight = MaxEntriesInFlight,
         MaxBytesPerAppend = MaxBytesPerAppend,
         MaxBytesInFlight = MaxBytesInFlight,
-        CountsUnmatchedAsInFlight = IsFirstRevision,
-        CountsUptimeAsLogTime = Revision < 3,
         MaxUncommittedBytes = MaxUncommittedBytes,
         SnapshotThresholdBytes = SnapshotThresholdBytes,
         SnapshotThreshold = SnapshotThreshold,

@@ -24,7 +24,6 @@ public static class RunPlanValidation
 
     private static IEnumerable<(bool IsWrong, string Field, string What)> ProblemsOfSizes(RunPlan plan) =>
     [
-        (plan.Revision is < 1 or > RunPlan.LatestRevision, nameof(plan.Revision), $"must be 1 to {RunPlan.LatestRevision}"),
         (plan.Nodes is < 1 or > MaxServers, nameof(plan.Nodes), $"there must be 1 to {MaxServers} nodes"),
         (plan.Spares is < 0 or > MaxServers, nameof(plan.Spares), $"there must be 0 to {MaxServers} spares"),
         (plan.ReadMode == ReadMode.Lease && !plan.PreVoteAndCheckQuorum, nameof(plan.ReadMode), "leases need pre-vote-and-check-quorum"),

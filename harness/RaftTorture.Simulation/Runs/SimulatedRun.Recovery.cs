@@ -36,7 +36,7 @@ public sealed partial class SimulatedRun
 
         foreach (var client in _clients)
             client.IsStopping = true;
-        if (!(_plan.IsFirstRevision ? Within(HasConvergedIfAsked) : WhileCatchingUp(HasConvergedIfAsked)))
+        if (!WhileCatchingUp(HasConvergedIfAsked))
             return Stuck("the members do not reach the same state");
         var invariants = _cluster.InvariantMonitor.All;
         var members = MembersWaitedFor().Select(node => (NodeView.Of(node.Core, node.Life), node.Replica.StateHash)).ToArray();

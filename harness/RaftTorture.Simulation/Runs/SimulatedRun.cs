@@ -182,16 +182,14 @@ public sealed partial class SimulatedRun
     }
 
     /// <summary>The invariants that a run checks in addition to <see cref="Invariant.All"/>.</summary>
-    internal static IEnumerable<Invariant> InvariantsOf(RunPlan plan) => plan.IsFirstRevision
-        ? [new PromotedHasCaughtUp(plan.MaxEntriesPerAppend)]
-        :
-        [
-            new PromotedHasCaughtUp(plan.MaxEntriesPerAppend),
-            new RefusalIsFinal(),
-            new RequestsAreAnswered(),
-            new BacklogDrains(),
-            new DiskIsBounded(plan.SnapshotThreshold, plan.EntriesKept, plan.SegmentBytes),
-        ];
+    internal static IEnumerable<Invariant> InvariantsOf(RunPlan plan) =>
+    [
+        new PromotedHasCaughtUp(plan.MaxEntriesPerAppend),
+        new RefusalIsFinal(),
+        new RequestsAreAnswered(),
+        new BacklogDrains(),
+        new DiskIsBounded(plan.SnapshotThreshold, plan.EntriesKept, plan.SegmentBytes),
+    ];
 
     private static NodeSetup SetupOf(RunPlan plan, ReplicaHooks hooks) => new()
     {

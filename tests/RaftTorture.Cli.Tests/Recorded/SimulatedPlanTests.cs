@@ -65,7 +65,6 @@ public sealed class SimulatedPlanTests
     private static readonly RunPlan Plan = new()
     {
         Seed = 15,
-        Revision = 1,
         Nodes = 4,
         Spares = 1,
         PreVoteAndCheckQuorum = true,
@@ -106,6 +105,17 @@ public sealed class SimulatedPlanTests
         Assert.That(Written(read.Plan), Is.EqualTo(Written(Plan)));
         Assert.That(read.Mutant?.Id, Is.EqualTo("C01"));
         Assert.That(read.Hash, Is.Not.Null, "its fingerprint fits, so it does not pass for a plan that somebody edited");
+    }
+
+    [Test]
+    public void A_stored_plan_of_any_revision_gives_the_run_of_the_node_that_we_ship([Range(1, 3)] int revision)
+    {
+        const string Text = "seed: 7\nfaults-for-ms: 300\nfaults:\n- {at-ms: 200, fault: kill, aim: leader, for-ms: 50}\n";
+
+        var stored = SimulatedRun.Of(RecordedRunYaml.Parse($"revision: {revision}\n{Text}", "stored.yaml").Plan);
+
+        Assert.That(stored.Hash, Is.EqualTo(SimulatedRun.Of(RecordedRunYaml.Parse(Text, "new.yaml").Plan).Hash));
+        Assert.That(stored.Finding, Is.Null);
     }
 
     [Test]

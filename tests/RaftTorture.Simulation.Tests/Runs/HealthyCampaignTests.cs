@@ -23,8 +23,7 @@ public sealed class HealthyCampaignTests
         var hooks = new ReplicaHooks { Effects = Seen };
         for (var i = quarter * SeedsPerTest; i < (quarter + 1) * SeedsPerTest; i++)
         {
-            var drawn = SwarmPlanGenerator.Of(FirstSeed + (ulong)i);
-            var result = SimulatedRun.Of(i % 2 == 0 ? drawn : drawn with { Revision = RunPlan.LatestRevision }, hooks);
+            var result = SimulatedRun.Of(SwarmPlanGenerator.Of(FirstSeed + (ulong)i), hooks);
             Assert.That(result.Finding, Is.Null, () => $"{result.Plan}\n{result.Finding}");
             acknowledged += result.Acknowledged;
             kinds.UnionWith(result.Plan.Faults.Select(timed => timed.Fault.GetType().Name));

@@ -56,10 +56,9 @@ internal static class RecordedRunYaml
         var mutant = (id ?? oldId) is { } known ? MutantOf(known, reader) : null;
         if (!root.Children.ContainsKey("seed"))
             throw reader.Refusal(root, "seed is missing: add one, such as seed: 1");
-        // Version 0.1.0 wrote no revision. A plan without a recorded run was written by hand, and gets the latest one.
-        var isFirstRevision = recorded is not null && !root.Children.ContainsKey("revision");
+        // Stored plans may name a revision of the simulator. All plans run the same node.
+        root.Children.Remove("revision");
         var plan = (RunPlan)reader.Read(typeof(RunPlan), root);
-        plan = isFirstRevision ? plan with { Revision = 1 } : plan;
         foreach (var (field, item, what) in RunPlanValidation.ProblemsOf(plan))
             throw reader.Refusal(Place(root, ScalarTexts.NameOf(field), item), what);
         return new RecordedRun(plan, mutant, isEdited ? null : HashOf(recorded!, reader));
