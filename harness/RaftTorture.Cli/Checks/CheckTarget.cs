@@ -1,5 +1,7 @@
+using System.Text;
 using RaftTorture.Checking.Formats;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Checks;
@@ -18,7 +20,8 @@ internal sealed record SkippedFile(string File, string Reason);
 
 /// <summary>
 /// Finds what to check. In a folder every file counts as a history, unless it is known to be something else. A history with an unexpected
-/// name is therefore checked, and a file that cannot be read is an error.
+/// name is therefore checked, and a file that cannot be read is an error. In the folder of a Jepsen or Maelstrom run it is the other way
+/// round, because a test may store any file there.
 /// </summary>
 /// <param name="indexFile">The expected results of all files; null to use the <c>index.json</c> of each folder.</param>
 /// <exception cref="PlanException">That index cannot be read.</exception>
@@ -107,7 +110,7 @@ internal sealed class TargetSearch(string? indexFile)
             var names = Directory.GetFileSystemEntries(folder).Select(path => Path.GetFileName(path)).ToHashSet();
             names.RemoveWhere(name => isEtcdReport && EtcdReport.Has(name));
             var hasJepsenHistory = names.Overlaps(["history.edn", "history.edn.gz"]);
-            isInJepsenTest |= hasJepsenHistory && names.Overlaps(["jepsen.log", "jepsen.log.gz"]);
+            isInJepsenTest |= hasJepsenHistory && names.Overlaps(["jepsen.log", "jepsen.log.gz", .. JepsenResults]);
             var entries = names.Order(StringComparer.Ordinal).Select(name => Path.Combine(folder, name))
                 .Where(path => !IsIndex(path) && !IsLinkWithinRoot(path) && !Skip(path, hasJepsenHistory, isInJepsenTest))
                 .ToLookup(Directory.Exists);
@@ -158,21 +161,24 @@ internal sealed class TargetSearch(string? indexFile)
     private static string? WhySkipped(string path, bool hasJepsenHistory, bool isInJepsenTest)
     {
         var name = Path.GetFileName(path.EndsWith(".gz", StringComparison.Ordinal) ? path[..^3] : path);
+        var isCopy = isInJepsenTest && (name == "independent" || (hasJepsenHistory && JepsenCopies.Contains(name)));
+        if (isCopy)
+            return "it repeats history.edn";
         if (Directory.Exists(path))
             return name == ".git" ? NoHistory : null;
         if (hasJepsenHistory && JepsenResults.Contains(name))
             return "it belongs to the test whose history is history.edn";
-        if (hasJepsenHistory && isInJepsenTest && JepsenCopies.Contains(name))
-            return "it repeats history.edn";
         var ending = Path.GetExtension(name).ToLowerInvariant();
         if (PageEndings.Contains(ending))
             return NoHistory;
-        var isNodeLog = isInJepsenTest && ending is ".log" or ".txt";
+        var isArtifact = isInJepsenTest && !name.StartsWith("history.", StringComparison.Ordinal);
         var isOther = OtherEndings.Contains(ending) || OtherStarts.Any(start => name.StartsWith(start, StringComparison.Ordinal));
-        return (isNodeLog || isOther) && !HoldsHistory(path) ? NoHistory : null;
+        return (isArtifact || isOther) && !HoldsHistory(path) ? NoHistory : null;
     }
 
-    /// <summary>Whether a file is a history in spite of its name. An empty file is not opened, because it may be a pipe.</summary>
+    /// <summary>
+    /// Whether a file is a history in spite of its name, even a damaged one. An empty file is not opened, because it may be a pipe.
+    /// </summary>
     private static bool HoldsHistory(string path)
     {
         if (new FileInfo(RealPath(path)) is not { Exists: true, Length: > 0 })
@@ -181,6 +187,19 @@ internal sealed class TargetSearch(string? indexFile)
         try
         {
             return HistoryFile.Read(bytes).Events.Count > 0;
+        }
+        catch (HistoryFormatException damage)
+        {
+            return damage.LineNumber > 1 && BeginsWithOperation(path);
+        }
+    }
+
+    private static bool BeginsWithOperation(string path)
+    {
+        using var line = new MemoryStream(Encoding.UTF8.GetBytes(BoundedLineReader.ReadCut(path).FirstOrDefault("")));
+        try
+        {
+            return HistoryFile.Read(line).Events.Count > 0;
         }
         catch (HistoryFormatException)
         {

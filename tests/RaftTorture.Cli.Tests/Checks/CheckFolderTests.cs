@@ -63,6 +63,34 @@ public sealed class CheckFolderTests
         Assert.That(answer.ExitCode, Is.EqualTo(ExitCode.Valid));
     }
 
+    [TestCase("net-journal/0.fressian", "\u00ef\u00de\0\u0001")]
+    [TestCase("independent/1/history.edn", "{:type :invoke, :process 0, :f :write, :value 3}\n")]
+    [TestCase("n1/config.json", "{\n  \"port\": 80\n}\n")]
+    [TestCase("n1/stdout", "")]
+    [TestCase("n1/data.tar.gz", "\u001f\0")]
+    public async Task The_folder_of_a_Jepsen_run_is_one_history(string name, string content)
+    {
+        _folder.Write("given/results.edn", "{:valid? true}");
+        _folder.Write($"given/{name}", content);
+
+        var answer = await CheckAsync("--json");
+
+        var count = JsonElement.Parse(answer.Output).GetProperty("files").GetArrayLength();
+        Assert.That((answer.ExitCode, count), Is.EqualTo((ExitCode.Valid, 1)));
+    }
+
+    [TestCase("history.edn", "")]
+    [TestCase("history.edn", "{:type :invoke, :process 0, :f")]
+    [TestCase("rerun/history.edn", "\0\0")]
+    [TestCase("second.edn", "{:type :invoke, :process 0, :f :write, :value 3}\n{:type :ok, :process ]\n")]
+    public async Task A_damaged_history_in_the_folder_of_a_Jepsen_run_is_an_error(string name, string content)
+    {
+        _folder.Write("given/jepsen.log", "INFO jepsen.core: Run complete");
+        _folder.Write($"given/{name}", content);
+
+        Assert.That((await CheckAsync()).ExitCode, Is.EqualTo(ExitCode.BadArguments));
+    }
+
     [TestCase("../other/stale.edn", ExitCode.Invalid, 2)]
     [TestCase("../other", ExitCode.Invalid, 2)]
     [TestCase("..", ExitCode.Invalid, 2)]
