@@ -39,6 +39,7 @@ internal sealed partial class YamlValidation(string yaml, string file)
         }
         catch (YamlException problem)
         {
+            RejectPlaceholderAt(problem.Start);
             var since = problem.Start.Line < problem.End.Line ? $" (from line {problem.Start.Line} on)" : "";
             var hasPosition = problem.End != Mark.Empty; // The error for a tab has none.
             throw RefusalOfLine(hasPosition ? problem.End.Line : scanner.CurrentPosition.Line, problem.Message.TrimEnd('.') + since);
@@ -74,6 +75,8 @@ internal sealed partial class YamlValidation(string yaml, string file)
                 Add(new Node(AnchorName.Empty) { Characters = named.Characters, Depth = named.Depth }, line);
                 break;
             case NodeEvent start:
+                if (start is MappingStart { Style: MappingStyle.Flow })
+                    RejectPlaceholderAt(start.Start);
                 _anchors.Remove(start.Anchor); // An alias within a collection must not name the collection itself.
                 _open.Push(new Node(start.Anchor) { Characters = 1, Depth = 1, Keys = start is MappingStart ? [] : null });
                 ValidateDepth(0, line);
@@ -82,6 +85,13 @@ internal sealed partial class YamlValidation(string yaml, string file)
                 Add(_open.Pop(), line);
                 break;
         }
+    }
+
+    /// <summary>Rejects a placeholder such as <c>{data}</c> that YAML takes for a mapping, because its text has no quotes.</summary>
+    private void RejectPlaceholderAt(Mark at)
+    {
+        if (at.Index < yaml.Length && Placeholder().Match(yaml, (int)at.Index) is { Success: true } found)
+            throw RefusalOfLine(at.Line, $"the text with {found.Value} needs quotes, because a brace begins a mapping in YAML");
     }
 
     private void Add(Node node, long line)
@@ -124,6 +134,9 @@ internal sealed partial class YamlValidation(string yaml, string file)
 
     [GeneratedRegex($"(^-?|:)(?<space>{OddSpace})|(?<space>{OddSpace})(#|$)", RegexOptions.ExplicitCapture)]
     private static partial Regex OddSpaceInText();
+
+    [GeneratedRegex(@"\G\{[\w.-]+\}")]
+    private static partial Regex Placeholder();
 
     [GeneratedRegex($@"\p{{Cc}}|{OddSpace}")]
     private static partial Regex Invisible();

@@ -93,7 +93,9 @@ internal sealed class YamlFieldReader(string file, string what, YamlNode node)
 
     public PlanException Refusal(string name, string reason) => Refusal(file, Find(name) ?? _fields, $"{name} {reason}");
 
-    public static PlanException Refusal(string file, YamlNode at, string reason) => new($"{file}, line {at.Start.Line}: {reason}");
+    /// <remarks>A mapping without braces in a list, as in <c>[a: b]</c>, has no position, but its key has.</remarks>
+    public static PlanException Refusal(string file, YamlNode at, string reason) =>
+        new($"{file}, line {(at.Start.Index == 0 ? at.AllNodes.Take(2).Last() : at).Start.Line}: {reason}");
 
     /// <summary>The value as it stands in the file; null if the field is missing.</summary>
     public YamlNode? Find(string name) => _fields.Children.TryGetValue(new YamlScalarNode(name), out var value) ? value : null;

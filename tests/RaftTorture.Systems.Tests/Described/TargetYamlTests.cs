@@ -179,9 +179,15 @@ public sealed class TargetYamlTests
     [TestCase("\nwrite:", "\ncas:", "a target file needs a 'read' and a 'write'")]
     [TestCase("command:", "arguments:", "line 1: arguments requires 'image' and excludes 'command'")]
     [TestCase("command: [", "command: [{a: b}, ", "line 1: command must be a string, in quotes if there are braces in it")]
+    [TestCase("[--join, ", "[--join, Accept: json, ", "line 2: join must be a string")]
     [TestCase("ports:", "data-files: [/var/lib/raft/*]\nports:", "line 3: data-files must be files in {data}")]
     [TestCase("ports:", "data-files: ['{data}/../*']\nports:", "line 3: data-files must be files in {data}")]
     [TestCase("command: [", "command: ][", "line 1: ")]
+    [TestCase("\"{first.ip}:{port.peer}\"", "{first.ip}:{port.peer}", "line 2: the text with {first.ip} needs quotes")]
+    [TestCase("\"{first.ip}:{port.peer}\"", "--at={first.ip}", "line 2: the text with {first.ip} needs quotes")]
+    [TestCase("{DATA: \"{data}\"}", "\r\n  DATA: {data}/raft", "line 5: the text with {data} needs quotes")]
+    [TestCase("{DATA: \"{data}\"}", "{DATA: {data}}", "line 4: the text with {data} needs quotes")]
+    [TestCase("\"GET /{key}\"", "GET /{key}", "line 5: the text with {key} needs quotes")]
     public void An_error_in_a_target_file_is_reported_with_its_line(string right, string wrong, string complaint) =>
         Assert.That(() => TargetYaml.Parse(Small.Replace(right, wrong), "small.yaml"), Throws.TypeOf<PlanException>().With.Message.Contains(complaint).And.Message.StartsWith("small.yaml"));
 }
