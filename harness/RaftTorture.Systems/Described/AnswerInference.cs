@@ -62,18 +62,22 @@ internal static partial class AnswerInference
     }
 
     /// <summary>
-    /// Classifies the responses to deletes, which are tried only on a healthy cluster. A response counts as a rejection only if it does for
-    /// writes too.
+    /// Classifies the responses to deletes or to compare-and-sets, which are tried only on a healthy cluster. A response counts as a
+    /// rejection only if it does for writes too. One that follows both a success and a miss proves neither.
     /// </summary>
-    /// <returns>The deletes, followed by the indeterminate responses to writes under faults, which no rule for deletes may match.</returns>
-    public static List<(Exchange Exchange, Meaning Meaning)> ClassifyDeletes(
-        IEnumerable<Exchange> deletes, List<(Exchange Exchange, Meaning Meaning)> writes) =>
+    /// <returns>The updates, followed by the indeterminate responses to writes under faults, which no rule for them may match.</returns>
+    public static List<(Exchange Exchange, Meaning Meaning)> ClassifyUpdates(
+        IEnumerable<Exchange> updates, List<(Exchange Exchange, Meaning Meaning)> writes) =>
     [
-        .. from kind in deletes.GroupBy(KindOf)
+        .. from kind in updates.GroupBy(KindOf)
            let refusal = writes.Find(write => write.Meaning != Meaning.Ok && KindOf(write.Exchange) == kind.Key)
-           let meaning = !kind.Any(each => each.HadEffect) ? refusal.Meaning
-               : GrpcStatus.IsSuccess(kind.Key.Status) ? Meaning.Ok
-               : Meaning.Info
+           let meaning = (kind.Any(each => each.HadEffect), kind.Any(each => each.IsMiss)) switch
+           {
+               (true, false) when GrpcStatus.IsSuccess(kind.Key.Status) => Meaning.Ok,
+               (true, _) => Meaning.Info,
+               (false, true) when refusal.Exchange is null => Meaning.Miss,
+               _ => refusal.Meaning,
+           }
            from each in kind
            select (each, meaning),
         .. writes.Where(write => write is { Meaning: Meaning.Info, Exchange.Moment: not Moment.Calm }),

@@ -49,6 +49,7 @@ internal sealed class DescriptionExperiment(ExperimentCluster cluster)
         await AskEachAsync();
         await (_status?.SampleCalmAsync() ?? Task.CompletedTask);
         var deletes = _written.Operations.ContainsKey(OptionalOperations.Delete) ? await DeleteAtEachAsync() : [];
+        var swaps = _written.Operations.GetValueOrDefault(Functions.Cas) is { Answers: [] } ? await CasAtEachAsync() : [];
         if (cluster.Supports(FaultKind.Pause))
             await ChangeLeaderAsync();
 
@@ -57,7 +58,7 @@ internal sealed class DescriptionExperiment(ExperimentCluster cluster)
             && await cluster.RepeatAsync(OpenWriteTimeout, DeposeAsync);
         await FindEffectsAsync(from: 0);
         await (_status?.RestartBehindAsync() ?? Task.CompletedTask);
-        _exchanges.AddRange(deletes);
+        _exchanges.AddRange([.. deletes, .. swaps]);
         return DescriptionWriter.Propose(_written, cluster.Target, cluster.All, _exchanges, _status?.Samples ?? [], wasDeposed);
     }
 
@@ -102,7 +103,7 @@ internal sealed class DescriptionExperiment(ExperimentCluster cluster)
     /// none.</returns>
     private TargetFile WithContentType(string type)
     {
-        var lacking = _written.Operations.Where(each => each.Key is Functions.Read or Functions.Write or OptionalOperations.Delete
+        var lacking = _written.Operations.Where(each => each.Key != Functions.Txn
             && each.Value is { Body: not null, Grpc: null }
             && !each.Value.Headers.Keys.Contains(ContentType, StringComparer.OrdinalIgnoreCase));
         return lacking.Aggregate(_written, (file, each) => file with
@@ -152,6 +153,39 @@ internal sealed class DescriptionExperiment(ExperimentCluster cluster)
         }
 
         return deletes;
+    }
+
+    /// <summary>
+    /// Sends each node a compare-and-set that should succeed, then one whose expected value is outdated, and one for an absent key.
+    /// </summary>
+    private async Task<List<Exchange>> CasAtEachAsync()
+    {
+        var swaps = new List<Exchange>();
+        foreach (var node in cluster.All)
+        {
+            var (key, expected) = cluster.Known;
+            if (!await cluster.AwaitServiceAsync())
+                continue;
+            var revision = await cluster.ReadRevisionAsync(key);
+            var isServed = false;
+            foreach (var each in (string[])[key, key, cluster.NewPair().Key])
+            {
+                var value = cluster.NewPair().Value;
+                if (await cluster.CasAsync(node, each, expected, revision, value) is not { } answer)
+                    break;
+                await cluster.WaitAsync(Interval);
+                var hadEffect = await cluster.MayBeStoredAsync(each, value);
+                swaps.Add(new(IsWrite: true, Moment.Calm, node, each, value, answer)
+                {
+                    Operation = Functions.Cas,
+                    HadEffect = hadEffect,
+                    IsMiss = isServed && !hadEffect,
+                });
+                isServed |= hadEffect;
+            }
+        }
+
+        return swaps;
     }
 
     private async Task FindEffectsAsync(int from)
@@ -311,13 +345,20 @@ internal enum Moment
     Restarted,
 }
 
-/// <summary>A read, a write or a delete, and the answer to it.</summary>
+/// <summary>An operation on a register, and the answer to it.</summary>
 /// <param name="Value">The value that was written, or that a read should return; null for an absent key and for a delete.</param>
 internal sealed record Exchange(bool IsWrite, Moment Moment, NodeEndpoint Node, string Key, string? Value, HttpOutcome.Answered Answer)
 {
     /// <summary>False only if the value of a write was later seen to be absent.</summary>
     public bool HadEffect { get; set; }
 
+    /// <summary>Whether it is a compare-and-set that had no effect on a node that had just accepted one.</summary>
+    public bool IsMiss { get; init; }
+
     /// <summary>Its name in <see cref="TargetFile.Operations"/>.</summary>
-    public string Operation => !IsWrite ? Functions.Read : Value is null ? OptionalOperations.Delete : Functions.Write;
+    public string Operation
+    {
+        get => field ?? (!IsWrite ? Functions.Read : Value is null ? OptionalOperations.Delete : Functions.Write);
+        init;
+    }
 }

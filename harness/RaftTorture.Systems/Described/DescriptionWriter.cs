@@ -30,16 +30,23 @@ internal static partial class DescriptionWriter
         }
 
         var byOperation = exchanges.ToLookup(each => each.Operation);
-        foreach (var name in new[] { Functions.Read, Functions.Write, OptionalOperations.Delete }.Where(written.Operations.ContainsKey))
+        string[] cas = written.Operations.GetValueOrDefault(Functions.Cas) is { Answers: [] } ? [Functions.Cas] : [];
+        string[] names = [Functions.Read, Functions.Write, OptionalOperations.Delete, .. cas];
+        foreach (var name in names.Where(written.Operations.ContainsKey))
         {
             var (f, own) = (name == OptionalOperations.Delete ? Functions.Delete : name, byOperation[name].ToArray());
-            var answers = name == OptionalOperations.Delete
-                ? AnswerInference.ClassifyDeletes(own, AnswerInference.Classify([.. byOperation[Functions.Write]], all, wasDeposed))
+            var answers = f is Functions.Delete or Functions.Cas
+                ? AnswerInference.ClassifyUpdates(own, AnswerInference.Classify([.. byOperation[Functions.Write]], all, wasDeposed))
                 : AnswerInference.Classify(own, all, wasDeposed);
             var (form, rules) = (working.Operations[name], AnswerInference.FindRules(answers, all));
             if (form == written.Operations[name] && !form.Answers.IsEmpty && answers.TrueForAll(each => IsReadBy(form, each)))
                 continue;
-            Meaning[] needed = f == Functions.Read ? [Meaning.Ok, Meaning.Absent] : [Meaning.Ok];
+            Meaning[] needed = f switch
+            {
+                Functions.Read => [Meaning.Ok, Meaning.Absent],
+                Functions.Cas => [Meaning.Ok, Meaning.Miss],
+                _ => [Meaning.Ok],
+            };
             problems.AddRange(needed.Where(meaning => !rules.Exists(rule => rule.Then == meaning)).Select(meaning =>
                 $"could not infer a rule with 'then: {Word(meaning)}' for '{f}'. The responses were: "
                 + string.Join("; ", own.Select(each => each.Answer.Quote()).Distinct().Take(6))));
@@ -150,6 +157,7 @@ internal static partial class DescriptionWriter
         Meaning.Ok when !wasDeposed => "Unverified, because no leader could be deposed. Confirm that this is sent only after the commit.",
         Meaning.Ok when seen.Any(each => each is { Moment: Moment.Deposed, HadEffect: false }) =>
             "A partitioned leader also sent this response, and that write was lost. If it means success, that is a bug.",
+        Meaning.Miss => "Seen when the key had another value, or none. Confirm that a node sends this for nothing else.",
         Meaning.Fail =>
             "Seen only for rejected writes. Confirm that a node never sends this after appending the write, or delete the next line.",
         Meaning.Info when seen.Any(each => each.HadEffect) => "A write that gets this response may still take effect.",
@@ -165,6 +173,7 @@ internal static partial class DescriptionWriter
     [
         $"{f}:",
         .. RequestLines(target, form, asPath: false),
+        .. f == Functions.Cas && target.CasKeys == CasKeySupport.Existing ? ["  keys: existing"] : Array.Empty<string>(),
         "  answers:",
         .. rules.SelectMany(rule => commentOn(rule) is { } comment ? [$"    # {comment}", Line(rule)] : (string[])[Line(rule)]),
     ];

@@ -117,6 +117,18 @@ internal sealed class ExperimentCluster(
     public Task<HttpOutcome.Answered?> DeleteAsync(NodeEndpoint node, string key) =>
         SendAsync(OptionalOperations.Delete, node, key, "", AnswerTimeout);
 
+    /// <inheritdoc cref="WriteAsync"/>
+    public Task<HttpOutcome.Answered?> CasAsync(NodeEndpoint node, string key, string expected, string revision, string value) =>
+        SendAsync(Functions.Cas, node, key, value, AnswerTimeout, ("expected", expected), ("revision", revision));
+
+    /// <summary>Returns the revision of a key, as the rules of <c>read</c> find it; empty if they find none.</summary>
+    public async Task<string> ReadRevisionAsync(string key)
+    {
+        var answers = await Task.WhenAll(Running.Select(node => ReadAsync(node, key)));
+        var (form, read) = (Target.Operations[Functions.Read], new Operation(Functions.Read, key, Value.Absent));
+        return answers.OfType<HttpOutcome.Answered>().Max(answer => InterpretedAnswer.Of(form, read, answer).Reference) ?? "";
+    }
+
     public async Task<StatusSample> AskStatusAsync(Moment moment)
     {
         var answers = await Task.WhenAll(Running.Select(async node =>
@@ -134,7 +146,8 @@ internal sealed class ExperimentCluster(
         (await Task.WhenAll(Running.Select(node => ReadAsync(node, key))))
         .Any(answer => answer is not null && AnswerInference.Contains(answer, value));
 
-    private Task<HttpOutcome.Answered?> SendAsync(string f, NodeEndpoint node, string key, string value, TimeSpan timeout)
+    private Task<HttpOutcome.Answered?> SendAsync(
+        string f, NodeEndpoint node, string key, string value, TimeSpan timeout, params (string Name, string Text)[] more)
     {
         if (Target.ClientPerformsOperations)
             return AskProgramAsync(node, new Operation(f, key, f == Functions.Read ? Value.Absent : Value.Of(value)), timeout);
@@ -145,6 +158,8 @@ internal sealed class ExperimentCluster(
             ["process"] = $"{Target.Run.Requests.AddOrUpdate(default, 1, (_, last) => last + 1)}",
             ["request"] = "1",
         };
+        foreach (var (name, text) in more)
+            words[name] = text;
         return SendAsync(Target.Operations[f], node, words, timeout);
     }
 

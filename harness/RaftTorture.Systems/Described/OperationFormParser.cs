@@ -41,7 +41,7 @@ internal sealed class OperationFormParser(TemplateParser words, TargetFile targe
     {
         return Known.Where(each => IsRequest(each.F)).ToImmutableSortedDictionary(
             each => each.F == Functions.Delete ? OptionalOperations.Delete : each.F,
-            each => Operation(each.F, fields.Fields(each.F)!, each.Words, canBeLearned: each.F is not (Functions.Cas or Functions.Txn)));
+            each => Operation(each.F, fields.Fields(each.F)!, each.Words, canBeLearned: each.F != Functions.Txn));
 
         bool IsRequest(string f)
         {

@@ -51,6 +51,28 @@ public sealed class InferenceTests
         Assert.That(rules.Select(rule => rule?.Then), Is.EqualTo((Meaning?[])[Meaning.Ok, Meaning.Fail, Meaning.Ok, Meaning.Absent, null]));
     }
 
+    [TestCase("{}", 409, """{"found": "1002-amber"}""", Meaning.Ok, Meaning.Miss)]
+    [TestCase("true", 200, "false", Meaning.Ok, Meaning.Miss)]
+    [TestCase("""{"swapped": true}""", 200, """{"swapped": false}""", Meaning.Ok, Meaning.Miss)]
+    [TestCase("""{"previous": "1001-amber"}""", 200, """{"previous": "1002-amber"}""", Meaning.Info, Meaning.Info)]
+    [TestCase("{}", 503, "not the leader", Meaning.Ok, Meaning.Fail)]
+    public void The_proposed_rules_of_a_cas_tell_a_miss_from_a_success_and_from_a_refusal(
+        string success, int status, string other, Meaning ofSuccess, Meaning ofOther)
+    {
+        const string Cas = "\ncas: {request: 'PUT /{key}?if={expected}', body: '{value}', keys: existing}";
+        var target = TargetYaml.Parse(Short + Cas, "short.yaml", mayBeIncomplete: true);
+        var hit = Write(0, 200, success, hadEffect: true) with { Operation = "cas" };
+        var miss = hit with { Answer = Answer(status, other), HadEffect = false, IsMiss = true };
+        Exchange[] seen = [.. Served, Write(1, 503, "not the leader", hadEffect: false), hit, miss];
+
+        var yaml = string.Join('\n', DescriptionWriter.Propose(target, target, All, seen, [], wasDeposed: true).Yaml);
+
+        var pasted = TargetYaml.Parse($"command: [raft]\nports: {{client: 80}}\n{yaml}", "pasted.yaml");
+        var meanings = seen[^2..].Select(each => pasted.Operations["cas"].Answers.First(rule => rule.When.Fits(each.Answer)).Then);
+        Assert.That(meanings, Is.EqualTo([ofSuccess, ofOther]));
+        Assert.That(pasted.CasKeys, Is.EqualTo(target.CasKeys));
+    }
+
     [Test]
     public void An_absent_key_is_distinguished_from_an_error_with_the_same_status()
     {
