@@ -35,7 +35,7 @@ public sealed class ConfinedImageTests
     {
         Need.Engine();
         Need.LoopDisks();
-        Need.Program("docker-compose");
+        Need.Compose();
         var (image, target) = ($"rafttorture-tests-confined:{Guid.NewGuid():n}", $"{Path.GetTempPath()}{Guid.NewGuid():n}.yaml");
         var compose = Path.Combine(AppContext.BaseDirectory, "test-targets", "confined-compose.yaml");
         Assert.That((await Tool.RunAsync("sh", "-ec", MakeImage, image)).Code, Is.Zero);

@@ -21,6 +21,9 @@ internal static class Need
 
     public static void Engine() => BeyondSdk.Need(() => Runs("docker", "version"), "a container engine that answers", "apt-get install docker.io, and start dockerd");
 
+    public static void Compose() => BeyondSdk.Need(
+        () => Runs("docker", "compose", "version") || Runs("docker-compose", "version"), "Compose", "apt-get install docker-compose");
+
     /// <summary>The library that changes clocks where the vDSO cannot be patched.</summary>
     public static void Faketime() => BeyondSdk.Need(() => Runs("sh", "-c", "ls /usr/lib*/*/faketime/libfaketimeMT.so.1 /usr/lib*/faketime/libfaketimeMT.so.1 2> /dev/null | grep -q ."), "libfaketime", "apt-get install libfaketime");
 

@@ -17,7 +17,7 @@ public sealed class VendorClusterTests
     {
         Need.Engine();
         Need.Program("etcd");
-        Need.Program("docker-compose");
+        Need.Compose();
         Assert.That(_isImported = (await Tool.RunAsync("bash", Target("etcd-image.sh"), _image)).Code == 0, Is.True);
     }
 
