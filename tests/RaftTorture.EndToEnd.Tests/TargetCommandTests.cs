@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using RaftTorture.TestKit;
 
 namespace RaftTorture.EndToEnd.Tests;
@@ -166,6 +167,40 @@ public sealed class TargetCommandTests
         Assert.That((await Invocation.OfAsync("target", "new", file)).ExitCode, Is.Zero);
         Assert.That(File.ReadAllText(file), Does.Contain("raft-torture target check"));
         Assert.That((await Invocation.OfAsync("target", "new", file)).Error, Does.Contain("already exists"));
+    }
+
+    [Test, FullTier]
+    public async Task A_new_target_file_has_the_services_of_all_Compose_files()
+    {
+        Need.Compose();
+        var (app, raft, target) = (In("app.yaml"), In("raft.yaml"), In("new.yaml"));
+        File.WriteAllText(app, "services: {web: {image: shop}}");
+        File.WriteAllText(raft, "services: {web: {environment: {A: a}}, a: {image: store}, b: {image: store}, c: {image: store}}");
+
+        var answer = await Invocation.OfAsync("target", "new", target, "--compose", app, "--compose", raft);
+
+        Assert.That(answer.ExitCode, Is.Zero, answer.Error);
+        Assert.That(File.ReadAllText(target), Does.Contain("""file: ["app.yaml", "raft.yaml"]""").And.Contain("""nodes: ["a", "b", "c"]"""));
+
+        string In(string name) => Path.Combine(_folder.FullName, name);
+    }
+
+    [Test, Slow, FullTier]
+    public async Task The_answers_of_a_cas_are_found_by_experiment_and_then_pass_the_check()
+    {
+        Need.Program("python3");
+        var file = Path.Combine(_folder.FullName, "tiny.yaml");
+        await Invocation.OfAsync("target", "new", file, "--from", "tiny-raft");
+        var text = File.ReadAllText(file);
+        File.WriteAllText(file, Regex.Replace(text, @"(?<=\ncas:\n.*\n.*\n)  answers:\n(    .*\n)+", ""));
+
+        var (_, proposal) = await CheckAsync(file);
+        var cas = Regex.Match(proposal.ReplaceLineEndings("\n"), @"\ncas:\n(  .*\n)+").Value;
+        File.WriteAllText(file, Regex.Replace(text, @"\ncas:\n(  .*\n)+", _ => cas));
+        var (exitCode, output) = await CheckAsync(file);
+
+        Assert.That(cas, Does.Contain("then: ok").And.Contain("then: miss"), proposal);
+        Assert.That(exitCode, Is.Zero, output);
     }
 
     private static async Task<(int ExitCode, string Output)> CheckAsync(string system, params string[] more)

@@ -28,8 +28,9 @@ internal static class TargetCommand
         var from = new Flag<string?>(
             "--from", "NAME",
             $"Copy a built-in target file, and the files that belong to it: {string.Join(", ", TargetSkeleton.Systems)}.");
-        var compose = new Flag<string?>(
-            "--compose", "FILE", "Start from a Compose file whose services are the nodes. Add --from if they run a built-in system.");
+        var compose = new Flag<string[]>(
+            "--compose", "FILE",
+            "Start from a Compose file whose services are the nodes; repeat it for overlays. Add --from if they run a built-in system.");
         var command = new DocumentedCommand("new", "Write a target file to start from, and its schema for editors.")
         {
             path,
@@ -43,7 +44,7 @@ internal static class TargetCommand
             var (file, system) = (parsed.GetRequiredValue(path), parsed.GetValue(from));
             var text = system is null ? TargetSkeleton.Text : TargetSkeleton.TextOf(system);
             string[] guess = [];
-            if (parsed.GetValue(compose) is { } named)
+            if (parsed.GetValue(compose) is [_, ..] named)
                 (text, guess) = await ComposeTarget.WriteAsync(named, file, system, cancellation);
             var written = string.Join(", ", WriteNew(file, system, text));
             var check = $"{OwnProgram.Name} target check {RepeatCommand.Quoted(file)}";

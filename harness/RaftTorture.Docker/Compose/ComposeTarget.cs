@@ -15,16 +15,19 @@ internal static class ComposeTarget
     /// </summary>
     private static readonly string[] LocalFields = ["install", "version-command", "start", "ports", "data", "data-files", "trace"];
 
+    /// <param name="composeFiles">As for <c>docker compose -f</c>. A single one also gets its override file.</param>
     /// <param name="targetFile">The path that the target file will have.</param>
     /// <param name="system">A shipped system that the services run; null if they run another one.</param>
     /// <exception cref="ClusterException">Compose is missing, or refuses the file.</exception>
     /// <returns>The file, and lines for the user that say what was guessed.</returns>
     public static async Task<(string Text, string[] Guess)> WriteAsync(
-        string composeFile, string targetFile, string? system, CancellationToken cancellation)
+        string[] composeFiles, string targetFile, string? system, CancellationToken cancellation)
     {
         var program = await ComposeProgram.FindAsync(cancellation);
-        var (first, here) = (Path.GetFullPath(composeFile), Path.GetDirectoryName(Path.GetFullPath(targetFile))!);
-        string[] files = ComposeCluster.FindOverride(first) is { } second ? [first, second] : [first];
+        var here = Path.GetDirectoryName(Path.GetFullPath(targetFile))!;
+        var files = Array.ConvertAll(composeFiles, Path.GetFullPath);
+        if (files is [var only] && ComposeCluster.FindOverride(only) is { } second)
+            files = [only, second];
         var model = await program.ReadAsync(files, cancellation);
         return (Write(model, [.. files.Select(file => Path.GetRelativePath(here, file))], system), DescribeGuess(model, system));
     }
