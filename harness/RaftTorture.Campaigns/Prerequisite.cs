@@ -59,6 +59,10 @@ internal sealed record Prerequisite(string Id, string Reason, Func<Audience, str
         {
             Rules = rule => rule.Prerequisites.HasFlag(RulePrerequisites.DuplicateDetection),
         },
+        Rivals = new("rivals", $"needs {VoteScenarios.NeedOfRivals}", _ => null)
+        {
+            Rules = rule => rule.Prerequisites.HasFlag(RulePrerequisites.Rivals),
+        },
         FreshReads = new("fresh-reads", $"needs {StaleReadPromise.Prerequisite}", _ => null)
         {
             Rules = rule => StaleReadPromise.WaivedRules.Contains(rule.Name),
@@ -71,7 +75,7 @@ internal sealed record Prerequisite(string Id, string Reason, Func<Audience, str
     public static readonly Prerequisite[] All =
     [
         Leader, Term, Applied, Root, Data, WorkingDigest, Digest, Members, Threshold, Snapshot, Transfer, Cas, Delete, Duplicates,
-        FreshReads,
+        Rivals, FreshReads,
     ];
 
     /// <summary>What it enables besides rules, activities and situations; null for nothing.</summary>

@@ -38,6 +38,30 @@ public class RulesTests : SweepFixture
         Assert.That(File.ReadAllText(Path.Combine(trial, "nodes", "n1", "node.log")), Does.Not.Contain("raft-torture move"));
     }
 
+    [Test, Slow]
+    public async Task The_rules_about_rivals_lack_a_prerequisite_if_each_node_has_terms_of_its_own()
+    {
+        var system = TinyRaft(("self.disk.term + 1,", "(self.disk.term // 10 + 1) * 10 + int(self.name[1:]),"));
+        using var run = Rules("--system", system, "--rule", "one-vote,durable-vote,own-vote,old-vote");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.Zero, output + error);
+        Assert.That(new[] { "one-vote", "durable-vote", "own-vote" }.Select(rule => Fact(run, rule, "state")), Has.All.EqualTo("Untestable"));
+        Assert.That(Fact(run, "old-vote", "state"), Is.EqualTo("Held"));
+    }
+
+    [TestCase("self.disk.term + 5,"), TestCase("self.disk.term + random.randint(1, 2),"), Slow]
+    public async Task A_second_vote_is_found_although_nodes_skip_terms(string nextTerm)
+    {
+        var system = TinyRaft(("self.disk.term + 1,", nextTerm), ("self.disk.vote in (None, ask[\"name\"])", "True"));
+        using var run = Rules("--system", system, "--rule", "one-vote", "--stop-at-violation");
+
+        var (_, output, error) = await run.EndAsync();
+
+        Assert.That(Fact(run, "one-vote", "state"), Is.EqualTo("Broken"), output + error);
+    }
+
     /// <remarks>CI has etcd 3.4.23 of Debian 12. The bug was fixed in 2026.</remarks>
     [Test, Slow]
     public async Task A_read_that_a_follower_of_etcd_retries_confirms_a_deposed_leader()

@@ -32,6 +32,8 @@ internal sealed class Profiler(SystemProfile known)
 
     public void NotePreVotesKeepTerm(bool keepTerm) => Profile = Profile with { PreVotesKeepTerm = keepTerm };
 
+    public void NoteOwnTerms() => Profile = Profile with { HasOwnTerms = true };
+
     public void NoteFollowersForward(bool forward) => Profile = Profile with { FollowersForward = forward };
 
     public void NoteAppendsOneWriteAtATime() => Profile = Profile with { AppendsOneWriteAtATime = true };

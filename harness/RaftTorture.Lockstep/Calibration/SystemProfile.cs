@@ -90,6 +90,9 @@ internal sealed record SystemProfile
     /// <summary>Whether a node keeps its term after a PreVote reply from a later term; null until that is tested.</summary>
     public bool? PreVotesKeepTerm { get; init; }
 
+    /// <summary>Whether each node campaigns only in terms of its own, as with the ballots of Paxos.</summary>
+    public bool HasOwnTerms { get; init; }
+
     /// <summary>Whether nodes report their role, but no applied index.</summary>
     public bool LacksApplied { get; init; }
 
@@ -247,6 +250,7 @@ internal sealed record SystemProfile
         StatusLagNs = Math.Min(StatusLagNs, after.StatusLagNs),
         TermProblem = after.TermProblem == before.TermProblem ? TermProblem : after.TermProblem,
         ShowsRoleAfterCommit = ShowsRoleAfterCommit || after.ShowsRoleAfterCommit,
+        HasOwnTerms = HasOwnTerms || after.HasOwnTerms,
         VotersNeedTime = VotersNeedTime || after.VotersNeedTime,
         AppendsOneWriteAtATime = AppendsOneWriteAtATime || after.AppendsOneWriteAtATime,
         VoterWaitNs = after.VoterWaitNs == before.VoterWaitNs ? VoterWaitNs : after.VoterWaitNs,

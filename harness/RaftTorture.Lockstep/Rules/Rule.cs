@@ -25,7 +25,7 @@ public sealed record Rule(string Name, string Statement, string Source)
             Violation = "A node voted twice in one term.",
             Outline = "Two candidates of one term send RequestVote to the same voter.",
             Prevents = [Harm.TwoLeaders],
-            Scenario = VoteScenarios.OneVote, DecisiveAction = "the second candidate's request", Prerequisites = Terms,
+            Scenario = VoteScenarios.OneVote, DecisiveAction = "the second candidate's request", Prerequisites = Terms | Rivals,
             ExtraVariants = [EarlierVote],
         },
         new("durable-vote", "A vote survives a restart.", "figure 2")
@@ -33,7 +33,7 @@ public sealed record Rule(string Name, string Statement, string Source)
             Violation = "A node forgot its vote after a restart.",
             Outline = "The voter restarts between the two requests. In a second case, the fsync of its first vote fails.",
             Prevents = [Harm.TwoLeaders],
-            Scenario = VoteScenarios.DurableVote, DecisiveAction = "the restart", Prerequisites = Terms | Restarts,
+            Scenario = VoteScenarios.DurableVote, DecisiveAction = "the restart", Prerequisites = Terms | Rivals | Restarts,
             Cases = ["after a power cut", "after a failed flush", null], FollowsFrom = ["one-vote", "durable-term"],
             ExtraVariants = [EarlierVote],
         },
@@ -42,7 +42,7 @@ public sealed record Rule(string Name, string Statement, string Source)
             Violation = "A node counted its own vote, and also voted for a rival.",
             Outline = "A rival of the same term requests its vote, during the election or after a restart.",
             Prevents = [Harm.TwoLeaders],
-            Scenario = VoteScenarios.OwnVote, DecisiveAction = "the rival's request", Prerequisites = Terms | Restarts,
+            Scenario = VoteScenarios.OwnVote, DecisiveAction = "the rival's request", Prerequisites = Terms | Rivals | Restarts,
             Cases = ["after a restart", null, "while it waits for votes"], FollowsFrom = ["durable-vote"], ExtraVariants = [EarlierVote],
         },
         new("durable-term", "The term survives a restart.", "figure 2")
@@ -329,6 +329,7 @@ public sealed record Rule(string Name, string Statement, string Source)
     /// <summary>Returns a prerequisite that earlier trials have found missing, or null.</summary>
     internal string? WhyUntestable(SystemProfile profile) =>
         Prerequisites.HasFlag(Terms) && profile is { IsMeasured: true, HasTerms: false, StatusLagNs: 0 } ? profile.NeedOfTerms
+        : Prerequisites.HasFlag(Rivals) && profile.HasOwnTerms ? $"needs {VoteScenarios.NeedOfRivals}"
         : Prerequisites.HasFlag(Applied) && profile.LacksApplied ? "needs 'applied' under 'leader' in the target file"
         : NeedsSnapshots && profile.SnapshotEntries == 0 ? $"needs {Lag.NoSnapshots}"
         : null;
@@ -371,4 +372,7 @@ internal enum RulePrerequisites
     Restarts = 8,
     Snapshots = 16,
     DuplicateDetection = 32,
+
+    /// <summary>Two candidates in one term.</summary>
+    Rivals = 64,
 }

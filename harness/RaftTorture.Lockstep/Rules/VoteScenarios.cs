@@ -1,3 +1,4 @@
+using System.Numerics;
 using RaftTorture.Scenarios.Faults;
 using static RaftTorture.Lockstep.SetupFailedException;
 using static RaftTorture.Lockstep.SystemProfile;
@@ -9,6 +10,8 @@ internal static class VoteScenarios
 {
     /// <summary>Ends an attempt that has prepared the next one, and so is no reason to doubt the setup.</summary>
     public const string OnlyMeasured = "this attempt only tested whether a PreVote reply carries the term";
+
+    public const string NeedOfRivals = "two candidates in one term, but each node campaigns in terms of its own";
 
     /// <summary>How many round trips drain a sender's queue. It may send each message only when the previous one is acknowledged.</summary>
     private const int DrainRounds = 30;
@@ -411,6 +414,26 @@ internal static class VoteScenarios
         return vote!;
     }
 
+    /// <summary>
+    /// Whether the terms of a node's elections are a fixed stride apart, which has room for every node and leaves out the rival's term.
+    /// A single skipped term proves nothing, because the node may have learned a later one, or may choose its terms at random.
+    /// </summary>
+    private static bool AlwaysSkips(Conductor c, Member node, Member voter, long rivalTerm)
+    {
+        const int elections = 10;
+        var (firstTerm, stride) = (node.Term, BigInteger.Zero);
+        for (var election = 0; election < elections; election++)
+        {
+            c.Network.Lose([node], c.All);
+            c.Campaign(node, c.Profile.HasPreVotes ? [voter] : []);
+            stride = BigInteger.GreatestCommonDivisor(stride, node.Term - firstTerm);
+            if (stride < c.All.Length)
+                return false;
+        }
+
+        return (firstTerm - rivalTerm) % stride != 0;
+    }
+
     /// <param name="title">What the evidence calls the voter, before its name.</param>
     /// <returns>Whether the candidate has won that term.</returns>
     private static bool AskInSameTerm(
@@ -433,6 +456,9 @@ internal static class VoteScenarios
         var despite = candidate.Term < term && isPreVoteHeld
             ? " after a delayed PreVote reply from a node without a leader: either that node refused, or late replies are ignored"
             : "";
+        if (candidate.Term > term && AlwaysSkips(c, candidate, voter, term))
+            c.Profiler.NoteOwnTerms();
+        RequirePrerequisite(!c.Profile.HasOwnTerms, NeedOfRivals);
         Require(candidate.Term == term, $"{candidate} did not become a candidate of term {term}{despite}");
 
         trial.BeginTest();
