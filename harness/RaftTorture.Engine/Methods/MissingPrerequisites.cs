@@ -35,6 +35,7 @@ internal static class MissingPrerequisites
             (Prerequisite.Cas, !has.HasCas),
             (Prerequisite.Delete, isDescribed && !has.CanDelete),
             (Prerequisite.Duplicates, !has.DetectsDuplicates),
+            (Prerequisite.Rivals, profile.HasOwnTerms),
             (Prerequisite.FreshReads, has.AllowsStaleReads),
         ];
         return Prerequisite.All.Intersect(all.Where(each => each.IsMissing).Select(each => each.Prerequisite));
