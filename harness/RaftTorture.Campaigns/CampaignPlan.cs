@@ -13,6 +13,9 @@ public sealed record CampaignPlan
     /// <summary>The simulated world, where the seed also decides the workload and the faults.</summary>
     public const string SimulatedWorld = "sim";
 
+    /// <summary>A campaign lists all its runs in memory before it starts the first.</summary>
+    private const int MaxRuns = 1_000_000;
+
     /// <summary>These fields are null unless the plan sets them, so that <see cref="Defaults"/> can fill them in.</summary>
     private readonly ImmutableArray<string>? _worlds, _workloads, _nemeses;
     private readonly long? _firstSeed;
@@ -175,6 +178,9 @@ public sealed record CampaignPlan
             yield return $"the name '{Name}' cannot be a folder: use letters, digits and dashes";
         if (Seeds < 1)
             yield return $"seeds must be at least 1, not {Seeds}";
+        var runsPerSeed = CampaignCase.Of(InVersions() with { Seeds = 1, Known = null }).Count;
+        if ((long)Seeds * runsPerSeed > MaxRuns)
+            yield return $"seeds must be at most {MaxRuns / runsPerSeed}, not {Seeds}, because a campaign has at most {MaxRuns} runs";
         if (FirstSeed < 0)
             yield return $"first-seed must be at least 0, not {FirstSeed}";
         if (BudgetMinutes is not (>= 1 and <= int.MaxValue))

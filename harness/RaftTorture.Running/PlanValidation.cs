@@ -10,6 +10,9 @@ namespace RaftTorture.Scenarios.Plans;
 /// <summary>Checks whether a plan makes sense, before anything is started.</summary>
 public static class PlanValidation
 {
+    /// <summary>Each node is a process, and the faults of a network have a link for each pair of nodes.</summary>
+    public const int MaxNodes = 1000;
+
     /// <summary>One day, which is longer than any useful phase and short enough for timers.</summary>
     private const double MaxSeconds = 86_400;
 
@@ -117,6 +120,7 @@ public static class PlanValidation
     {
         (string Name, double Value, double Least, double Most)[] bounds =
         [
+            ("number of nodes", plan.Nodes.Length, 0, MaxNodes),
             ("concurrency", plan.Concurrency, 1, 10_000),
             ("snapshot threshold (entries)", plan.SnapshotThreshold, 0, int.MaxValue),
             ("time limit (seconds)", plan.TimeLimitSeconds, 0, MaxSeconds),

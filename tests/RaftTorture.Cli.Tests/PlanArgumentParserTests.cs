@@ -88,6 +88,10 @@ public class PlanArgumentParserTests
         Assert.That(() => Read(line.Split(' ')), Throws.TypeOf<PlanException>().With.Message.Contains(reason));
 
     [Test]
+    public void Too_many_nodes_are_refused_with_the_limit() =>
+        Assert.That(() => Read("--node-count", "2000000000"), Throws.TypeOf<PlanException>().With.Message.Contains("at most 1000,"));
+
+    [Test]
     public void A_shipped_plan_is_found_by_its_name() =>
         Assert.That(Read("--plan", "quick") is { Name: "quick", TimeLimitSeconds: 20 });
 

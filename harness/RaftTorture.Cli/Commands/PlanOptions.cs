@@ -55,7 +55,8 @@ internal static class PlanOptions
         Of<string>("--bin", "PATH",
             "Test a program that speaks Maelstrom's protocol, in the maelstrom world. Its arguments follow after --.",
             (plan, program) => plan with { System = program, World = WorldCatalog.Maelstrom }),
-        Of<int>("--node-count", "N", "The number of nodes, named n1 to nN; with --bin the names start at n0, as in Maelstrom. Default: 5.",
+        Of<int>("--node-count", "N",
+            $"The number of nodes, up to {PlanValidation.MaxNodes}, named n1 to nN; with --bin from n0, as in Maelstrom. Default: 5.",
             (plan, count) => plan with { Nodes = Numbered(count, plan.World) }),
         .. NodeNames(),
         Of<double>("--latency", "MS",
@@ -294,8 +295,9 @@ internal static class PlanOptions
         [.. names.Split(separator, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
 
     /// <summary>Generates node names. Maelstrom programs count from n0, and may give that node a special role.</summary>
-    private static ImmutableArray<string> Numbered(int count, string world) =>
-        [.. Enumerable.Range(WorldCatalog.Find(world).SpeaksMaelstrom ? 0 : 1, Math.Max(0, count)).Select(n => $"n{n}")];
+    private static ImmutableArray<string> Numbered(int count, string world) => count > PlanValidation.MaxNodes
+        ? throw new PlanException($"--node-count must be at most {PlanValidation.MaxNodes}, not {count}")
+        : [.. Enumerable.Range(WorldCatalog.Find(world).SpeaksMaelstrom ? 0 : 1, Math.Max(0, count)).Select(n => $"n{n}")];
 
     private static Plan WithConcurrency(Plan plan, string text)
     {
