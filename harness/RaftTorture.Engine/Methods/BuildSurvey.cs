@@ -86,7 +86,7 @@ public sealed partial class BuildSurvey(Func<Plan, RunDirectory, CancellationTok
 
         async Task<string?> StartAsync(Method method)
         {
-            var (folder, began) = (Directory.CreateTempSubdirectory("raft-torture-survey-").FullName, DateTime.UtcNow);
+            var (folder, began) = (RunDirectory.CreateTemporary("raft-torture-survey-").Path, DateTime.UtcNow);
             try
             {
                 var each = new CampaignCase(0, plan.Worlds[0], plan.Systems[0], null, null, Seed: 1)
