@@ -1,6 +1,7 @@
 using System.Reflection;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running;
+using RaftTorture.Worlds.Netns;
 
 namespace RaftTorture.Cli;
 
@@ -16,16 +17,29 @@ internal static class OwnProgram
             : [Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet", assembly.Location];
     }
 
-    /// <summary>The program as the user has started it, for hints: <c>raft-torture</c> or <c>./raft-torture</c>.</summary>
-    public static string Name => Assembly.GetEntryAssembly() == typeof(OwnProgram).Assembly ? ToType(Relative) : RepeatCommand.Installed;
+    /// <summary>The program as the user has started it, for hints: <c>raft-torture</c> or <c>./raft-torture</c>, also with sudo.</summary>
+    public static string Name => AsStarted(IsEntry ? ToType(Relative) : RepeatCommand.Installed);
+
+    /// <summary>
+    /// Whether printed commands begin with sudo. After sudo all do, because the store belongs to root. Root itself may have no sudo.
+    /// It is null for an ordinary user, who needs it only for some tests.
+    /// </summary>
+    public static bool? UsesSudo => IsEntry && OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess && !NetnsReexec.IsWithoutRoot
+        ? Environment.GetEnvironmentVariable("SUDO_USER") is [_, ..]
+        : null;
+
+    /// <summary>Puts sudo before a command if this program was started through it.</summary>
+    public static string AsStarted(string command) => RepeatCommand.WithRoot(command, UsesSudo is true);
 
     /// <summary>
     /// The command that a user can type in any directory: the program's name if it is installed, otherwise its path or <c>dotnet run</c>.
     /// </summary>
-    public static string ToType() => IsTool ? RepeatCommand.Installed : ToType(path => path);
+    public static string ToType() => AsStarted(IsTool ? RepeatCommand.Installed : ToType(path => path));
 
     /// <summary>Replaces the program's name in quoted commands with <see cref="Name"/>.</summary>
     public static string InHints(string text) => text.Replace($"`{RepeatCommand.Installed} ", $"`{Name} ", StringComparison.Ordinal);
+
+    private static bool IsEntry => Assembly.GetEntryAssembly() == typeof(OwnProgram).Assembly;
 
     /// <summary><c>dotnet tool install</c> puts this file beside a tool.</summary>
     private static bool IsTool => File.Exists(Path.Combine(AppContext.BaseDirectory, "DotnetToolSettings.xml"));

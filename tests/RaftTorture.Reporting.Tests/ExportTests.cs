@@ -6,6 +6,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Exports;
+using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
@@ -126,6 +127,20 @@ public class ExportTests
             using var shell = Process.Start(new ProcessStartInfo("sh", ["-c", script, "sh", root]) { RedirectStandardOutput = true })!;
             return (await shell.StandardOutput.ReadToEndAsync()).Split('\n');
         }
+    }
+
+    [TestCase("--config=a: 1\nb: 2")]
+    [TestCase("it's 100% \\n $HOME\n\n")]
+    [TestCase("\n")]
+    [TestCase("a\tb\r\n\e1\u202ec")]
+    [Platform(Exclude = "Win", Reason = "it needs sh")]
+    public async Task A_printed_command_passes_an_argument_with_invisible_characters_unchanged(string argument)
+    {
+        var shown = VisibleText.Of($"printf %s {RepeatCommand.Quoted(argument)}");
+
+        using var shell = Process.Start(new ProcessStartInfo("sh", ["-c", shown]) { RedirectStandardOutput = true })!;
+
+        Assert.That(await shell.StandardOutput.ReadToEndAsync(), Is.EqualTo(argument));
     }
 
     /// <remarks>Elle knows registers and lists, and a failed compare-and-set has read nothing.</remarks>

@@ -66,7 +66,7 @@ public static partial class VisibleText
             shown.Append(rune);
     }
 
-    private static bool IsDirectionMark(Rune rune) =>
+    internal static bool IsDirectionMark(Rune rune) =>
         rune.Value is 0x061C or 0x200E or 0x200F or (>= 0x202A and <= 0x202E) or (>= 0x2066 and <= 0x2069);
 
     /// <summary>Does not cut a surrogate pair in two.</summary>

@@ -1,6 +1,8 @@
 using System.Globalization;
+using System.Text;
 using System.Text.RegularExpressions;
 using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Reporting.Markup;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 
@@ -18,8 +20,12 @@ public static class RepeatCommand
     /// <summary>The installed program.</summary>
     public const string Installed = "raft-torture";
 
-    /// <summary>Runs a command as root if it needs that. sudo replaces PATH, so it would not find the program by itself.</summary>
-    public static string WithRoot(string command, bool needsRoot) => needsRoot ? $"sudo env \"PATH=$PATH\" {command}" : command;
+    /// <summary>Runs a command as root if it needs that. sudo drops the variables by which the program and its runtime are found.</summary>
+    public static string WithRoot(string command, bool needsRoot)
+    {
+        var runtime = Environment.GetEnvironmentVariable("DOTNET_ROOT") is null or "" ? "" : "\"DOTNET_ROOT=$DOTNET_ROOT\" ";
+        return needsRoot ? $"sudo env \"PATH=$PATH\" {runtime}{command}" : command;
+    }
 
     public static string For(RunRecord record) =>
         record.Environment.FirstOrDefault(entry => entry.Key == EnvironmentName).Value ?? For(record.Plan, FromSources);
@@ -165,9 +171,30 @@ public static class RepeatCommand
 
     private static string Text(IFormattable number) => number.ToString(null, CultureInfo.InvariantCulture);
 
-    /// <summary>Quotes for a POSIX shell, if necessary.</summary>
-    public static string Quoted(string argument) =>
-        argument.Length > 0 && argument.All(c => char.IsAsciiLetterOrDigit(c) || "-_.,:/=+@".Contains(c))
-            ? argument
-            : $"'{argument.Replace("'", "'\\''")}'";
+    /// <summary>
+    /// Quotes for a POSIX shell, if necessary. Line breaks and other invisible characters are left to <c>printf</c>, because reports
+    /// do not show them as they are, and dash has no <c>$'…'</c>.
+    /// </summary>
+    public static string Quoted(string argument)
+    {
+        if (argument.Length > 0 && argument.All(c => char.IsAsciiLetterOrDigit(c) || "-_.,:/=+@".Contains(c)))
+            return argument;
+        if (argument.EnumerateRunes().All(IsVisible))
+            return $"'{argument.Replace("'", @"'\''")}'";
+
+        // $(…) drops the line breaks at its end. The third character of IFS is one.
+        var text = argument.TrimEnd('\n');
+        var lineBreaks = string.Concat(Enumerable.Repeat("${IFS#??}", argument.Length - text.Length));
+        return $"\"$(printf %b {Quoted(string.Concat(text.EnumerateRunes().Select(Escape)))}){lineBreaks}\"";
+
+        static bool IsVisible(Rune rune) => !Rune.IsControl(rune) && !VisibleText.IsDirectionMark(rune);
+
+        static string Escape(Rune rune) => rune.Value switch
+        {
+            '\\' => @"\\",
+            '\n' => @"\n",
+            _ when IsVisible(rune) => $"{rune}",
+            _ => string.Concat(Encoding.UTF8.GetBytes($"{rune}").Select(octet => $@"\0{Convert.ToString(octet, 8).PadLeft(3, '0')}")),
+        };
+    }
 }
