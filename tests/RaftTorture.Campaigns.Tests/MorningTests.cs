@@ -3,6 +3,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
+using RaftTorture.Reporting.Summaries;
 
 namespace RaftTorture.Campaigns.Tests;
 
@@ -40,7 +41,7 @@ public class MorningTests : ValidationFixture
         Assert.That(
             news.Since(news.Outcome.Findings.Single(each => each.Id == "one-vote"))?.Command,
             Does.StartWith("(cd \"$(git rev-parse --show-toplevel)\" && git bisect start ddd bbb && ")
-                .And.Contain("sudo env \"PATH=$PATH\" raft-torture retest my.yaml out/reproducers/one-vote.yaml;"));
+                .And.Contain(RepeatCommand.WithRoot("raft-torture retest my.yaml out/reproducers/one-vote.yaml;", needsRoot: true)));
     }
 
     [Test]
@@ -99,15 +100,20 @@ public class MorningTests : ValidationFixture
         Assert.That(new[] { FileOf(outcome, "report.html"), FileOf(outcome, "summary.md") }, Has.All.Contain(expected));
     }
 
-    [TestCase(true, "sudo env \"PATH=$PATH\" ")]
-    [TestCase(false, "")]
+    [TestCase(true, null, true)]
+    [TestCase(false, null, false)]
+    [TestCase(true, false, false, Description = "root, who may have no sudo")]
+    [TestCase(false, true, true, Description = "after sudo, the store belongs to root")]
     [Platform(Exclude = "Win", Reason = "the paths are those of Unix")]
-    public async Task A_printed_command_retests_the_reproducer_without_the_trend(bool needsRoot, string sudo)
+    public async Task A_printed_command_retests_the_reproducer_without_the_trend(bool needsRoot, bool? usesSudo, bool hasSudo)
     {
-        var news = await NightAsync("a", Vote with { NeedsRoot = needsRoot });
+        var night = await NightAsync("a", Vote with { NeedsRoot = needsRoot });
 
-        Assert.That(
-            news.CommandOf(news.Outcome.Findings[0]), Is.EqualTo($"{sudo}raft-torture retest my.yaml out/reproducers/one-vote.yaml"));
+        var news = new ValidationNews(night.Outcome, TrendFile.Read(TrendPath), new("out", [], usesSudo));
+        var command = news.CommandOf(night.Outcome.Findings[0]);
+
+        Assert.That(command, Does.EndWith("raft-torture retest my.yaml out/reproducers/one-vote.yaml"));
+        Assert.That(command, Does.StartWith(hasSudo ? "sudo env \"PATH=$PATH\" " : "raft-torture"));
     }
 
     [Test]

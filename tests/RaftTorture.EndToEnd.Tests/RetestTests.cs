@@ -52,6 +52,38 @@ public class RetestTests : SweepFixture
         Assert.That(buggy.Output + cured.Output, Does.Contain("still failing: first-read").And.Contain("fixed: first-read"));
     }
 
+    [Test, Slow]
+    public async Task The_printed_commands_begin_with_sudo_only_after_sudo([Values] bool isSudo)
+    {
+        BeyondSdk.Need(() => Environment.IsPrivilegedProcess, "root on Linux", "run the tests as root");
+        var system = TinyRaft(("self.file.truncate(whole)", "self.file.truncate(whole); self.vote = None"));
+        Save("id: durable-vote\nrule: durable-vote\ntrial: 0\nseed: 1\nreproduced: 30 of 30\n");
+        using var run = TortureRun.StartRetestUnder(["env", isSudo ? "SUDO_USER=nobody" : "--unset=SUDO_USER"], system);
+
+        var (_, output, _) = await run.EndAsync();
+
+        var commands = output.Split('\n').Where(line => line.Contains("raft-torture retest "));
+        Assert.That(commands.Select(line => line.Contains("sudo env ")), Is.Not.Empty.And.All.EqualTo(isSudo), output);
+    }
+
+    [Test, Slow]
+    public async Task A_baseline_starts_although_its_nodes_run_as_another_user()
+    {
+        BeyondSdk.Need(() => Environment.IsPrivilegedProcess, "root on Linux", "run the tests as root");
+        const string dropRoot = "import os, sys; os.chown(sys.argv[6], 65534, 65534); os.setuid(65534)";
+        var system = TinyRaft(("if __name__ == \"__main__\":", $"if __name__ == \"__main__\":\n    {dropRoot}"));
+        var older = Directory.CreateDirectory(Path.Combine(Folder, "1.3")).FullName;
+        File.Copy(Path.Combine(Folder, "tiny_raft.py"), Path.Combine(older, "tiny_raft.py"));
+        File.WriteAllText(system, File.ReadAllText(system).Replace("[python3, \"{here}/", "[/usr/bin/python3, \"{here}/{version:.}/"));
+        Save("id: one-vote\nrule: one-vote\ntrial: 0\nseed: 1\nreproduced: 30 of 30\n");
+        string[] openStore = ["sh", "-c", "chmod o+x \"$5\" && exec \"$@\"", "sh"];
+        using var run = TortureRun.StartRetestUnder(openStore, system, "--baseline", "1.3");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(ExitCode.Valid), output + error);
+    }
+
     [Test]
     public async Task A_retest_without_a_validation_or_a_reproducer_is_unknown_and_writes_nothing()
     {
@@ -67,7 +99,7 @@ public class RetestTests : SweepFixture
     [TestCase("id: a\nrule: minority", "a", "a.yaml, line 2")]
     public async Task A_wrong_id_or_file_is_refused_before_anything_runs(string reproducer, string id, string message)
     {
-        File.WriteAllText(Path.Combine(Directory.CreateDirectory(Path.Combine(Folder, "copy.reproducers")).FullName, "a.yaml"), reproducer);
+        Save(reproducer);
         using var run = TortureRun.StartRetest(TinyRaft(), id);
 
         var (exitCode, _, error) = await run.EndAsync();
@@ -75,6 +107,9 @@ public class RetestTests : SweepFixture
         Assert.That((exitCode, Directory.GetFileSystemEntries(run.Store).Length), Is.EqualTo((ExitCode.BadArguments, 0)));
         Assert.That(error, Does.Contain(message));
     }
+
+    private void Save(string reproducer) =>
+        File.WriteAllText(Path.Combine(Directory.CreateDirectory(Path.Combine(Folder, "copy.reproducers")).FullName, "a.yaml"), reproducer);
 
     private static async Task<(int ExitCode, string?[] Statuses)> RetestAsync(params string[] flags)
     {

@@ -70,6 +70,8 @@ internal sealed class TortureRun : IDisposable
 
     public static TortureRun StartRetest(params string[] flags) => new(null, flags, null, "retest");
 
+    public static TortureRun StartRetestUnder(string[] program, params string[] flags) => new(null, flags, program, "retest");
+
     /// <summary>Starts <c>retest</c> with the store of this run.</summary>
     public TortureRun StartRetestHere(params string[] flags) => new(null, flags, null, "retest", Store);
 

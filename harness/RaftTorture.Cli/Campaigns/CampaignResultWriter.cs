@@ -17,6 +17,7 @@ internal static class CampaignResultWriter
     public static int Write(
         CampaignSummary outcome, string directory, string? trend, TextWriter output, Action<string> warn, CommandContext commands)
     {
+        commands = commands with { UsesSudo = OwnProgram.UsesSudo };
         var (history, summary) = CampaignOutput.Save(outcome, directory, trend, warn, commands);
         if (outcome is ValidationSummary validation)
             ValidationTerminal.Write(Terminal.Open(output), new(validation, history, commands), commands.Directory);
@@ -53,10 +54,13 @@ internal static class CampaignResultWriter
         ];
     }
 
+    private static IEnumerable<string> Describe(Finding finding, CampaignSummary outcome, string directory) =>
+        FindingText.Of(finding, outcome, directory, OwnProgram.UsesSudo is true).Select(line => $"  {line}");
+
     private static string[] Details(CampaignSummary outcome, string directory) =>
     [
         .. outcome.Findings.Where(finding => !finding.IsControl).SelectMany(finding => (string[])
-            ["", $"✗ {finding.SystemName}: {finding.Sentence}", .. FindingText.Of(finding, outcome, directory).Select(e => $"  {e}")]),
+            ["", $"✗ {finding.SystemName}: {finding.Sentence}", .. Describe(finding, outcome, directory)]),
         "",
         .. outcome.Systems.Select(system => $"{system.Name}: {system.Played} of {English.Count(system.Asked, "run")}, {system.Words}"),
         .. outcome.Reservations,

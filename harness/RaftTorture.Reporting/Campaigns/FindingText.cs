@@ -13,13 +13,13 @@ public static class FindingText
     private const int Named = 5;
 
     /// <param name="directory">The campaign's directory, for readers elsewhere; null if the text is in one of its files.</param>
-    public static IEnumerable<string> Of(Finding finding, CampaignSummary outcome, string? directory = null) =>
+    public static IEnumerable<string> Of(Finding finding, CampaignSummary outcome, string? directory = null, bool usesSudo = false) =>
     [
         .. finding.Cause is { } cause ? [$"likely cause: {cause.Sentence}"] : Array.Empty<string>(),
         Rate(finding, outcome),
         .. finding.AlsoSeenAs.Select(seeds => $"also seen as {seeds.Key}, {Listed(seeds)}"),
         .. Story(finding.Shrunk),
-        $"repeat: {CommandOf(finding, directory)}",
+        $"repeat: {RepeatCommand.WithRoot(CommandOf(finding, directory), usesSudo)}",
     ];
 
     public static string Rate(Finding finding, CampaignSummary outcome)

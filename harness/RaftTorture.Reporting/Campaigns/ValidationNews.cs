@@ -97,7 +97,10 @@ public sealed class ValidationNews(ValidationSummary outcome, Trend trend, Comma
         if (bad is null || bad == good)
             return ($"{passed}, at {(bad is null ? $"commit {Short(good)}" : "this very commit, so the bug may be older")}.", null);
         var enter = outcome.Plan.Folder is null or "." ? "" : $"cd {RepeatCommand.Quoted(outcome.Plan.Folder)} && ";
-        var step = $"""{enter}eval "$BUILD" || exit 125; {CommandOf(finding)}; s=$?; [ $s -le 1 ] && exit $s || exit 125""";
+
+        // An unknown verdict skips the commit. A command that is not found ends the bisection, which would otherwise skip them all.
+        const string status = "s=$?; [ $s -le 1 ] && exit $s; [ $s = 127 ] && exit 255; exit 125";
+        var step = $"""{enter}eval "$BUILD" || exit 125; {CommandOf(finding)}; {status}""";
         var bisect = $"git bisect start {Short(bad)} {Short(good)} && git bisect run sh -c {RepeatCommand.Quoted(step)}";
         return ($"{passed}, at commit {Short(good)}. That validation may have missed the bug. "
             + "To find the commit that introduced it, export BUILD with the command that builds your nodes, if any, and run:",
@@ -128,8 +131,8 @@ public sealed class ValidationNews(ValidationSummary outcome, Trend trend, Comma
     private string Line(string name, bool needsRoot, string[] arguments)
     {
         string[] words = [RepeatCommand.Installed, name, outcome.Plan.Systems[0], .. arguments, .. outcome.Plan.RunFlags];
-        return RepeatCommand.WithRoot(
-            string.Join(' ', words.Where(word => word != Validation.StopFlag).Select(RepeatCommand.Quoted)), needsRoot);
+        var line = string.Join(' ', words.Where(word => word != Validation.StopFlag).Select(RepeatCommand.Quoted));
+        return RepeatCommand.WithRoot(line, commands?.UsesSudo ?? needsRoot);
     }
 
     private IEnumerable<Change> Entries(Func<IReadOnlyList<Finding>, bool> which) =>
@@ -159,7 +162,8 @@ public sealed class ValidationNews(ValidationSummary outcome, Trend trend, Comma
 /// <summary>What the commands in a validation's report need besides its plan.</summary>
 /// <param name="Directory">That of the validation, as the user can type it.</param>
 /// <param name="StoreFlags">The flags with which <c>retest</c> finds its trend.</param>
-public sealed record CommandContext(string Directory, IReadOnlyList<string> StoreFlags);
+/// <param name="UsesSudo">Whether they begin with sudo; null if only those do whose test needs root.</param>
+public sealed record CommandContext(string Directory, IReadOnlyList<string> StoreFlags, bool? UsesSudo = null);
 
 /// <summary>One line at the top of a validation's result.</summary>
 /// <param name="Status">Such as <c>new</c> or <c>fixed</c>.</param>
