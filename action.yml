@@ -44,12 +44,12 @@ runs:
           format('{0}/{1}/releases/download/{2}', github.server_url, github.action_repository, github.action_ref) }}
     - id: cache
       if: ${{ steps.release.outputs.found != 'true' }}
-      uses: actions/cache/restore@v5
+      uses: actions/cache/restore@v6
       with:
         path: ${{ runner.temp }}/raft-torture-tool
         key: ${{ steps.release.outputs.key }}
     - if: ${{ steps.release.outputs.found != 'true' && steps.cache.outputs.cache-hit != 'true' }}
-      uses: actions/setup-dotnet@v5
+      uses: actions/setup-dotnet@v6
       with:
         global-json-file: ${{ github.action_path }}/global.json
     - id: build
@@ -58,7 +58,7 @@ runs:
       run: bash "$GITHUB_ACTION_PATH/.ci/action" build
     # Saved before the run, because a job that finds a bug fails, and would save nothing at its end.
     - if: ${{ steps.build.outcome == 'success' }}
-      uses: actions/cache/save@v5
+      uses: actions/cache/save@v6
       with:
         path: ${{ runner.temp }}/raft-torture-tool
         key: ${{ steps.release.outputs.key }}
@@ -78,13 +78,13 @@ runs:
         JOB_INDEX: ${{ strategy.job-index }}
     - id: restored
       if: ${{ inputs.system != '' }}
-      uses: actions/cache/restore@v5
+      uses: actions/cache/restore@v6
       with:
         path: ${{ steps.trend.outputs.path }}
         key: ${{ steps.trend.outputs.key }}-${{ github.run_id }}-${{ github.run_attempt }}
         restore-keys: ${{ steps.trend.outputs.key }}-
     - if: ${{ inputs.system != '' && inputs.shard == 'merge' }}
-      uses: actions/download-artifact@v7
+      uses: actions/download-artifact@v8
       with:
         pattern: ${{ steps.trend.outputs.shards }}-*
         merge-multiple: true
@@ -105,7 +105,7 @@ runs:
     # The cache reports its own errors as a miss. A new trend must not hide an older one that could not be restored.
     - id: older
       if: ${{ always() && steps.trend.outputs.saves == 'true' && steps.restored.outputs.cache-matched-key == '' }}
-      uses: actions/cache/restore@v5
+      uses: actions/cache/restore@v6
       with:
         path: ${{ steps.trend.outputs.path }}
         key: ${{ steps.trend.outputs.key }}-${{ github.run_id }}-${{ github.run_attempt }}
@@ -113,7 +113,7 @@ runs:
         lookup-only: true
     # Saved whatever the verdict, and after a cancellation, so that the next run knows this run's findings. Shards only read it.
     - if: ${{ always() && steps.trend.outputs.saves == 'true' && steps.older.outputs.cache-matched-key == '' }}
-      uses: actions/cache/save@v5
+      uses: actions/cache/save@v6
       with:
         path: ${{ steps.trend.outputs.path }}
         key: ${{ steps.trend.outputs.key }}-${{ github.run_id }}-${{ github.run_attempt }}
@@ -128,7 +128,7 @@ runs:
         SHARD: ${{ inputs.shard }}
         RAFTTORTURE_STORE: ${{ inputs.store }}
     - if: ${{ always() && steps.evidence.outputs.path != '' }}
-      uses: actions/upload-artifact@v6
+      uses: actions/upload-artifact@v7
       with:
         name: ${{ steps.evidence.outputs.name }}
         path: ${{ steps.evidence.outputs.path }}

@@ -16,11 +16,11 @@ permissions:
   contents: read
 jobs:
   test:
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: ${{ inputs.full && 180 || 45 }}
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-dotnet@v6
         with:
           global-json-file: global.json
       - uses: actions/setup-node@v7
@@ -40,20 +40,20 @@ jobs:
           SEED: ${{ inputs.seed }}
       - run: bash .ci/run ${{ inputs.full && '--full' || '' }}
       - if: ${{ !cancelled() }}
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with:
           name: test-results
           path: TestResults/ci
   # Only the compilers that made the checked-in binaries give the same bytes, and Ubuntu has others.
   binaries:
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     container: debian:12
     timeout-minutes: 10
     steps:
       - run: |
           apt-get update
           apt-get install -y --no-install-recommends git ca-certificates gcc libc6-dev gcc-aarch64-linux-gnu libc6-dev-arm64-cross
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       # The checkout belongs to the runner's user, and the container runs as root.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: bash .ci/binaries

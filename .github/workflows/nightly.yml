@@ -20,7 +20,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - uses: ./
         with:
           arguments: run --world docker --nemesis paced,partition,kill,clock --time-limit 300 --test-count 3
@@ -34,7 +34,7 @@ jobs:
       matrix:
         system: [reference, tiny-raft]
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - uses: ./
         with:
           system: ${{ matrix.system }}
@@ -51,7 +51,7 @@ jobs:
       matrix:
         shard: [1, 2, 3, 4]
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       # Shards share no trend from which they could continue, so the number of the workflow's run gives each night its own seeds.
       - run: |
           seeds=$(sed -n 's/^seeds: //p' harness/campaigns/nightly.yaml)
@@ -69,7 +69,7 @@ jobs:
       matrix:
         workload: [register, append, set]
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - uses: ./
         with:
           arguments: run --workload ${{ matrix.workload }} --nemesis all --time-limit 300 --test-count 3
@@ -79,8 +79,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-dotnet@v6
         with:
           global-json-file: global.json
       - run: |
@@ -93,7 +93,7 @@ jobs:
 
   # Known bugs must still reproduce. A stable Debian release keeps its versions, so an upstream fix does not fail this job.
   known-bugs:
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: 90
     container:
       image: debian:13
@@ -104,13 +104,13 @@ jobs:
           apt-get update
           apt-get install -y --no-install-recommends git ca-certificates curl libicu76 iproute2 nftables e2fsprogs procps python3 \
             etcd-server nats-server go-dqlite openvswitch-common python3-pysyncobj golang-go golang-github-hashicorp-raft-boltdb-dev
-      - uses: actions/checkout@v6
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-dotnet@v6
         with:
           global-json-file: global.json
       - run: |
           dotnet pack harness/RaftTorture.Cli -o packages
-          dotnet tool install --tool-path /usr/local/bin --add-source packages RaftTorture
+          dotnet tool install --tool-path /usr/local/bin --source packages RaftTorture
       - run: |
           mkdir /tmp/known-bugs && cd /tmp/known-bugs
           raft-torture target new hashicorp-raft/hashicorp-raft.yaml --from hashicorp-raft
@@ -119,7 +119,7 @@ jobs:
           dotnet build dotnext
           "$GITHUB_WORKSPACE/tests/scorecard/retest" etcd nats dqlite ovsdb pysyncobj hashicorp-raft dotnext
       - if: ${{ failure() }}
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with:
           name: known-bugs
           path: |
@@ -132,15 +132,15 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-dotnet@v6
         with:
           global-json-file: global.json
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           pattern: simulated-*
           path: shards
-      - uses: actions/cache/restore@v5
+      - uses: actions/cache/restore@v6
         with:
           path: trend
           key: trend-${{ github.run_id }}-${{ github.run_attempt }}
@@ -150,12 +150,12 @@ jobs:
           dotnet run -c Release --project harness/RaftTorture.Cli -- merge shards/*/*/* --out merged --trend trend/trend.jsonl
       # A night on which something was found is a part of the trend, too: so it is saved whatever the verdict.
       - if: ${{ always() }}
-        uses: actions/cache/save@v5
+        uses: actions/cache/save@v6
         with:
           path: trend
           key: trend-${{ github.run_id }}-${{ github.run_attempt }}
       - if: ${{ always() }}
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with:
           name: nightly
           include-hidden-files: true
