@@ -46,11 +46,8 @@ items:
                 # Each job has another id, so a replaced pod resumes its shard, and the next night tests anew.
                 - {name: JOB, valueFrom: {fieldRef: {fieldPath: "metadata.labels['batch.kubernetes.io/controller-uid']"}}}
               resources: {requests: {cpu: 500m, memory: 2Gi}, limits: {cpu: "2"}}
-              # Lockstep needs these. Power cuts also need loop devices, which a pod gets only with `privileged: true`.
-              securityContext:
-                capabilities: {add: [SYS_ADMIN, NET_ADMIN, SYS_PTRACE]}
-                seccompProfile: {type: Unconfined}
-                appArmorProfile: {type: Unconfined} # The default profile denies every mount.
+              # Power cuts need loop devices, which only a privileged pod gets. Without them the verdict cannot be valid.
+              securityContext: {privileged: true}
               volumeMounts: &mounts [{name: results, mountPath: /results}]
           volumes: &volumes [{name: results, persistentVolumeClaim: {claimName: validate}}]
 
