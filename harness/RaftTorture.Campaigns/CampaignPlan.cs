@@ -13,8 +13,8 @@ public sealed record CampaignPlan
     /// <summary>The simulated world, where the seed also decides the workload and the faults.</summary>
     public const string SimulatedWorld = "sim";
 
-    /// <summary>A campaign lists all its runs in memory before it starts the first.</summary>
-    private const int MaxRuns = 1_000_000;
+    /// <summary>A campaign lists all its runs in memory before it starts the first. This many fit in 512 MiB.</summary>
+    private const int MaxRuns = 500_000;
 
     /// <summary>These fields are null unless the plan sets them, so that <see cref="Defaults"/> can fill them in.</summary>
     private readonly ImmutableArray<string>? _worlds, _workloads, _nemeses;

@@ -237,8 +237,8 @@ public class CampaignTests
     }
 
     [TestCase("seeds: 0", "seeds must be at least 1")]
-    [TestCase("seeds: 100000000", "seeds must be at most 1000000,")]
-    [TestCase("seeds: 1000000\ncontrols: [D01]", "seeds must be at most 500000,")]
+    [TestCase("seeds: 100000000", "seeds must be at most 500000,")]
+    [TestCase("seeds: 500000\ncontrols: [D01]", "seeds must be at most 250000,")]
     [TestCase("seed: 3", "line 1: unknown field 'seed': did you mean seeds?")]
     [TestCase("systems: [unicorn]", "unknown system 'unicorn'")]
     [TestCase("systems: [etcd]\nworlds: [sim]", "the system etcd cannot be simulated")]

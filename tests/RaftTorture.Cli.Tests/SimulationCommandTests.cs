@@ -123,6 +123,7 @@ public class SimulationCommandTests
     [TestCase("sim --mutant unicorn", "unicorn")]
     [TestCase("sim --points --explore-new", "give one of them")]
     [TestCase("replay 1 --strike nonsense", "seed 1 has no strike 'nonsense'")]
+    [TestCase("sim --test-count 2000000000", "above the limit of 10000000")]
     [TestCase("mutants --test-count 0", "--test-count 0 runs nothing")]
     [TestCase("mutants --enough 0", "--enough 0 finds nothing")]
     public async Task Bad_arguments_are_reported(string line, string complaint)

@@ -11,10 +11,14 @@ namespace RaftTorture.Cli.Commands;
 /// <summary><c>raft-torture sim</c>: simulates clusters in virtual time, each on one thread.</summary>
 internal static class SimCommand
 {
+    /// <summary>The result of each seed stays in memory.</summary>
+    private const int MaxSeeds = 10_000_000;
+
     public static Command Create()
     {
         var seed = CommonOptions.FirstSeed();
-        var count = CommonOptions.AtLeastOne("--test-count", "The number of seeds to run. All CPUs are used.", 1, "runs nothing");
+        var count = CommonOptions.AtLeastOne("--test-count", $"The number of seeds, up to {MaxSeeds}. All CPUs are used.", 1, "runs nothing")
+            .Within(int.MinValue, MaxSeeds, $"is above the limit of {MaxSeeds}");
         var exploresNew = new Flag(
             "--explore-new",
             "Guide half of the runs towards protocol states that no run has reached yet. "
