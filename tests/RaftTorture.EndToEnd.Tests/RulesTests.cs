@@ -47,7 +47,8 @@ public class RulesTests : SweepFixture
         var (exitCode, output, error) = await run.EndAsync();
 
         Assert.That(exitCode, Is.Zero, output + error);
-        Assert.That(new[] { "one-vote", "durable-vote", "own-vote" }.Select(rule => Fact(run, rule, "state")), Has.All.EqualTo("Untestable"));
+        foreach (var rule in (string[])["one-vote", "durable-vote", "own-vote"])
+            Assert.That(Fact(run, rule, "state"), Is.EqualTo("Untestable"), rule);
         Assert.That(Fact(run, "old-vote", "state"), Is.EqualTo("Held"));
     }
 

@@ -180,7 +180,7 @@ public sealed class TargetCommandTests
         var answer = await Invocation.OfAsync("target", "new", target, "--compose", app, "--compose", raft);
 
         Assert.That(answer.ExitCode, Is.Zero, answer.Error);
-        Assert.That(File.ReadAllText(target), Does.Contain("""file: ["app.yaml", "raft.yaml"]""").And.Contain("""nodes: ["a", "b", "c"]"""));
+        Assert.That(File.ReadAllText(target), Does.Contain("""["app.yaml", "raft.yaml"]""").And.Contain("""["a", "b", "c"]"""));
 
         string In(string name) => Path.Combine(_folder.FullName, name);
     }

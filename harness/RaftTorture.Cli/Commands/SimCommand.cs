@@ -17,7 +17,7 @@ internal static class SimCommand
     public static Command Create()
     {
         var seed = CommonOptions.FirstSeed();
-        var count = CommonOptions.AtLeastOne("--test-count", $"The number of seeds, up to {MaxSeeds}. All CPUs are used.", 1, "runs nothing")
+        var count = CommonOptions.AtLeastOne("--test-count", $"The number of seeds, up to {MaxSeeds}, on all CPUs.", 1, "runs nothing")
             .Within(int.MinValue, MaxSeeds, $"is above the limit of {MaxSeeds}");
         var exploresNew = new Flag(
             "--explore-new",
