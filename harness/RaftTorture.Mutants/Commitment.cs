@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using RaftTorture.Kv;
 using RaftTorture.Raft;
 using RaftTorture.Replica;
@@ -55,10 +56,16 @@ public sealed class ReadsItsClock : ReplicaRules
 {
     private const long OldMs = 500;
 
-    public override KvResult Apply(KvMachine machine, LogIndex index, long timeMs, long nowMs, LogCommand command) =>
-        command is LogCommand.InSession { Command: KvCommand.Put } && nowMs - timeMs > OldMs
+    /// <summary>How far each node's clock was ahead of log time at its first entry, because the two start at different moments.</summary>
+    private readonly ConditionalWeakTable<KvMachine, StrongBox<long>> _offsetsMs = [];
+
+    public override KvResult Apply(KvMachine machine, LogIndex index, long timeMs, long nowMs, LogCommand command)
+    {
+        var ageMs = nowMs - timeMs - _offsetsMs.GetValue(machine, _ => new(nowMs - timeMs)).Value;
+        return command is LogCommand.InSession { Command: KvCommand.Put } && ageMs > OldMs
             ? new KvResult.Done(null)
             : base.Apply(machine, index, timeMs, nowMs, command);
+    }
 }
 
 /// <summary>Skips an entry that it fails to apply (section 5.3 requires all entries to be applied in order).</summary>
