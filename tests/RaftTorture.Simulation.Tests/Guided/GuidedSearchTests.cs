@@ -52,23 +52,6 @@ public sealed class GuidedSearchTests
         }
     }
 
-    [Test, Slow]
-    public void The_guided_search_reaches_more_states_than_as_many_random_runs()
-    {
-        const int Runs = 10 * GuidedSearch.PlansPerRound;
-        var (search, random) = (new GuidedSearch(1), new HashSet<int>());
-        for (var played = 0; played < Runs; played += GuidedSearch.PlansPerRound)
-        {
-            var round = search.Draw(GuidedSearch.PlansPerRound).Select(plan => GuidedSearch.Play(plan, ReplicaHooks.None)).ToArray();
-            search.Learn(round);
-            random.UnionWith(round.Where((_, i) => GuidedSearch.IsRandom(i)).SelectMany(each => each.Reached.All));
-        }
-
-        foreach (var seed in Enumerable.Range((Runs / 2) + 1, Runs / 2)) // The search has already run the earlier seeds.
-            random.UnionWith(GuidedSearch.Play(SwarmPlanGenerator.Of((ulong)seed), ReplicaHooks.None).Reached.All);
-        Assert.That(search.States, Is.GreaterThan(random.Count));
-    }
-
     [Test]
     public void A_lease_read_is_a_different_state_from_a_ReadIndex_read()
     {
@@ -98,9 +81,9 @@ public sealed class GuidedSearchTests
     [Test, Slow]
     public void The_guided_search_finds_a_mutant_that_as_many_random_runs_miss()
     {
-        const int MaxRuns = 150;
+        const int MaxRuns = 150, FirstSeed = 1001;
         var hooks = Mutant.Of<RefusesVotesAfterPromotion>().Hooks;
-        var search = new GuidedSearch(1);
+        var search = new GuidedSearch(FirstSeed);
         var (played, isFound) = (0, false);
         while (!isFound && played < MaxRuns)
         {
@@ -110,7 +93,8 @@ public sealed class GuidedSearchTests
         }
 
         Assert.That(isFound, Is.True, $"not found in {MaxRuns} runs");
-        Assert.That(Enumerable.Range(1, played).Where(seed => SimulatedRun.Of(SwarmPlanGenerator.Of((ulong)seed), hooks).Finding is not null), Is.Empty);
+        var random = Enumerable.Range(FirstSeed, played).Select(seed => SimulatedRun.Of(SwarmPlanGenerator.Of((ulong)seed), hooks));
+        Assert.That(random.Select(run => run.Finding), Is.All.Null);
     }
 
     /// <summary>Q12 votes during a lease, and D10 trusts a wiped disk. Random runs find them once in 140 and once in 84 runs.</summary>

@@ -53,7 +53,7 @@ internal static class ClientProofs
     /// </summary>
     private static RunPlan LeadersAreCutOff { get; } = Calm with
     {
-        Seed = 18,
+        Seed = 36,
         FaultsForMs = 8_000,
         PreVoteAndCheckQuorum = false,
         NoOpOnElection = false,

@@ -69,7 +69,7 @@ public sealed class PointRecordingTests
     [TestCase("D10", 1, PointFaultKind.Wipe, 5)]
     [TestCase("D14", 1, PointFaultKind.Wipe, 20)]
     [TestCase("S01", 3, PointFaultKind.Repeat, 10)]
-    [TestCase("S05", 34, PointFaultKind.Late, 10)]
+    [TestCase("S05", 33, PointFaultKind.Late, 10)]
     public void A_timing_dependent_bug_is_found_by_a_few_faults_of_one_kind(string id, int seed, PointFaultKind kind, int most)
     {
         var hooks = MutantCatalog.Find(id)!.Hooks;

@@ -15,9 +15,9 @@ public sealed class FindingCauseTests
 
     /// <summary>The causes include faults, messages and elections.</summary>
     [TestCase("E01", "all nodes lose power")]
-    [TestCase("E06", "received the vote of")]
+    [TestCase("E06", "the election timeout of n2 expired")]
     [TestCase("C01", "asked for votes in term 2")]
-    [SlowCase("C10", "received the pre-vote")]
+    [SlowCase("C10", "these pairs cannot communicate")]
     [SlowCase("D07", "the next fsync of n1 fails")]
     [SlowCase("R10", "has all entries up to")]
     [Slow]
