@@ -80,7 +80,7 @@ public sealed class CheckFolderTests
     }
 
     [TestCase("history.edn", "")]
-    [TestCase("history.edn", "{:type :invoke, :process 0, :f")]
+    [TestCase("history.edn", "{:type :invoke, :process ]\n{:type :ok}\n")]
     [TestCase("rerun/history.edn", "\0\0")]
     [TestCase("second.edn", "{:type :invoke, :process 0, :f :write, :value 3}\n{:type :ok, :process ]\n")]
     public async Task A_damaged_history_in_the_folder_of_a_Jepsen_run_is_an_error(string name, string content)

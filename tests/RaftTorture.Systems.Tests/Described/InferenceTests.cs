@@ -51,13 +51,13 @@ public sealed class InferenceTests
         Assert.That(rules.Select(rule => rule?.Then), Is.EqualTo((Meaning?[])[Meaning.Ok, Meaning.Fail, Meaning.Ok, Meaning.Absent, null]));
     }
 
-    [TestCase("{}", 409, """{"found": "1002-amber"}""", Meaning.Ok, Meaning.Miss)]
-    [TestCase("true", 200, "false", Meaning.Ok, Meaning.Miss)]
-    [TestCase("""{"swapped": true}""", 200, """{"swapped": false}""", Meaning.Ok, Meaning.Miss)]
-    [TestCase("""{"previous": "1001-amber"}""", 200, """{"previous": "1002-amber"}""", Meaning.Info, Meaning.Info)]
-    [TestCase("{}", 503, "not the leader", Meaning.Ok, Meaning.Fail)]
+    [TestCase("{}", 409, """{"found": "1002-amber"}""", "Ok Miss")]
+    [TestCase("true", 200, "false", "Ok Miss")]
+    [TestCase("""{"swapped": true}""", 200, """{"swapped": false}""", "Ok Miss")]
+    [TestCase("""{"previous": "1001-amber"}""", 200, """{"previous": "1002-amber"}""", "Info Info")]
+    [TestCase("{}", 503, "not the leader", "Ok Fail")]
     public void The_proposed_rules_of_a_cas_tell_a_miss_from_a_success_and_from_a_refusal(
-        string success, int status, string other, Meaning ofSuccess, Meaning ofOther)
+        string success, int status, string other, string expected)
     {
         const string Cas = "\ncas: {request: 'PUT /{key}?if={expected}', body: '{value}', keys: existing}";
         var target = TargetYaml.Parse(Short + Cas, "short.yaml", mayBeIncomplete: true);
@@ -69,7 +69,7 @@ public sealed class InferenceTests
 
         var pasted = TargetYaml.Parse($"command: [raft]\nports: {{client: 80}}\n{yaml}", "pasted.yaml");
         var meanings = seen[^2..].Select(each => pasted.Operations["cas"].Answers.First(rule => rule.When.Fits(each.Answer)).Then);
-        Assert.That(meanings, Is.EqualTo([ofSuccess, ofOther]));
+        Assert.That(string.Join(' ', meanings), Is.EqualTo(expected));
         Assert.That(pasted.CasKeys, Is.EqualTo(target.CasKeys));
     }
 
