@@ -11,7 +11,7 @@ namespace RaftTorture.Scenarios.Plans;
 public static class PlanValidation
 {
     /// <summary>Each node is a process, and the faults of a network have a link for each pair of nodes.</summary>
-    public const int MaxNodes = 1000;
+    internal const int MaxNodes = 1000;
 
     /// <summary>One day, which is longer than any useful phase and short enough for timers.</summary>
     private const double MaxSeconds = 86_400;
