@@ -98,7 +98,7 @@ public sealed class BuildSurvey(Func<Plan, RunDirectory, CancellationToken, Task
 
         async Task<string?> StartAsync(Method method)
         {
-            var folder = Directory.CreateTempSubdirectory("raft-torture-survey-").FullName;
+            var folder = RunDirectory.CreateTemporary("raft-torture-survey-").Path;
             try
             {
                 var each = new CampaignCase(0, plan.Worlds[0], plan.Systems[0], null, null, Seed: 1)
