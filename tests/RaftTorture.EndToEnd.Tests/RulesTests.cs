@@ -38,11 +38,12 @@ public class RulesTests : SweepFixture
         Assert.That(File.ReadAllText(Path.Combine(trial, "nodes", "n1", "node.log")), Does.Not.Contain("raft-torture move"));
     }
 
-    [Test]
-    public async Task A_node_that_aborts_because_io_uring_is_refused_is_not_tested()
+    [TestCase("whole", Description = "at a restart")]
+    [TestCase("True", Description = "at its first start")]
+    public async Task A_node_that_exits_because_io_uring_is_refused_is_not_tested(string when)
     {
         const string ring = "(c := __import__('ctypes')).CDLL(None).syscall(425, 4, c.create_string_buffer(120))";
-        var system = TinyRaft(("self.file.truncate(whole)", $"self.file.truncate(whole); whole and {ring} < 0 and os._exit(1)"));
+        var system = TinyRaft(("self.file.truncate(whole)", $"self.file.truncate(whole); {when} and {ring} < 0 and os._exit(1)"));
         using var run = Rules("--system", system, "--rule", "durable-term");
 
         var (exitCode, output, error) = await run.EndAsync();

@@ -11,9 +11,6 @@ internal static partial class RingVerdict
 {
     public const string Name = "io-uring";
 
-    public static string WhyNotTested(string node) =>
-        $"{node} seems to need io_uring, which lockstep refuses (select another I/O back end)";
-
     /// <summary>The part of a trial's verdict that <see cref="Excuse"/> takes out again; null if no node has asked for io_uring.</summary>
     /// <param name="node">A node that was refused, and was not seen to fall back; null if there is none.</param>
     public static Verdict? Create(string? node, bool hasFallback)
@@ -37,6 +34,9 @@ internal static partial class RingVerdict
 
         static Verdict Explain(Verdict part) => new(part.Checker, Validity.Unknown, $"after io_uring was refused, {part.Summary}");
     }
+
+    private static string WhyNotTested(string node) =>
+        $"{node} seems to need io_uring, which lockstep refuses (select another I/O back end)";
 
     private static bool IsEffect(Verdict part) => part is
     {
