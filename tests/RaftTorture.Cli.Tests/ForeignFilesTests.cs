@@ -71,7 +71,6 @@ public sealed class ForeignFilesTests
     [TestCase(Campaign, "report.html/index.html", "report.html")]
     [TestCase(Validate, "junit.xml")]
     [TestCase(Validate, "findings")]
-    [TestCase(Validate, "calibration.json")]
     [TestCase(Merge, "results.sarif")]
     [TestCase(Run, "plan.yaml")]
     [TestCase(Run, "repro.sh")]

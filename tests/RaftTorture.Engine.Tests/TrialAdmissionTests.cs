@@ -5,13 +5,13 @@ namespace RaftTorture.Engine.Tests;
 public sealed class TrialAdmissionTests
 {
     [Test]
-    public async Task No_job_has_its_turn_until_there_is_capacity_again()
+    public async Task A_job_waits_until_there_is_capacity_for_it()
     {
-        var capacity = 0;
-        var turn = new TrialAdmission(() => Volatile.Read(ref capacity)).AwaitTurnAsync(job: 0, CancellationToken.None);
+        var capacity = 1;
+        var turn = new TrialAdmission(() => Volatile.Read(ref capacity)).AwaitTurnAsync(job: 1, CancellationToken.None);
         Assert.That(turn.IsCompleted, Is.False);
 
-        Volatile.Write(ref capacity, 1);
+        Volatile.Write(ref capacity, 2);
 
         Assert.That(await turn, Is.True);
     }

@@ -1,6 +1,6 @@
-using RaftTorture.Checking.Checkers;
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Lockstep.Tests.EpisodeTableTests;
