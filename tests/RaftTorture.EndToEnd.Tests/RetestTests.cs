@@ -76,7 +76,7 @@ public class RetestTests : SweepFixture
         File.Copy(Path.Combine(Folder, "tiny_raft.py"), Path.Combine(older, "tiny_raft.py"));
         File.WriteAllText(system, File.ReadAllText(system).Replace("[python3, \"{here}/", "[/usr/bin/python3, \"{here}/{version:.}/"));
         Save("id: one-vote\nrule: one-vote\ntrial: 0\nseed: 1\nreproduced: 30 of 30\n");
-        string[] openStore = ["sh", "-c", "chmod o+x \"$5\" && exec \"$@\"", "sh"];
+        string[] openStore = ["sh", "-c", "chmod go+x \"$5\" && exec \"$@\"", "sh"];
         using var run = TortureRun.StartRetestUnder(openStore, system, "--baseline", "1.3");
 
         var (exitCode, output, error) = await run.EndAsync();

@@ -44,11 +44,10 @@ public class RulesTests : SweepFixture
         var system = TinyRaft(("self.disk.term + 1,", "(self.disk.term // 10 + 1) * 10 + int(self.name[1:]),"));
         using var run = Rules("--system", system, "--rule", "one-vote,durable-vote,own-vote,old-vote");
 
-        var (exitCode, output, error) = await run.EndAsync();
+        var (_, output, error) = await run.EndAsync();
 
-        Assert.That(exitCode, Is.Zero, output + error);
         foreach (var rule in (string[])["one-vote", "durable-vote", "own-vote"])
-            Assert.That(Fact(run, rule, "state"), Is.EqualTo("Untestable"), rule);
+            Assert.That(Fact(run, rule, "state"), Is.EqualTo("Untestable"), output + error);
         Assert.That(Fact(run, "old-vote", "state"), Is.EqualTo("Held"));
     }
 

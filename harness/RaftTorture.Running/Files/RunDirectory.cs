@@ -127,7 +127,7 @@ public sealed partial class RunDirectory
     {
         var directory = Directory.CreateTempSubdirectory(prefix);
         if (!OperatingSystem.IsWindows())
-            directory.UnixFileMode |= UnixFileMode.OtherExecute; // As in a store: a node may work as another user.
+            directory.UnixFileMode |= UnixFileMode.GroupExecute | UnixFileMode.OtherExecute; // A node may work as another user.
         return new RunDirectory(directory.FullName);
     }
 
