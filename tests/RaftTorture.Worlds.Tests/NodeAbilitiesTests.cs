@@ -17,19 +17,6 @@ public sealed class NodeAbilitiesTests
     public async Task A_program_without_help_has_no_abilities() =>
         Assert.That(await NodeAbilities.AskAsync("/bin/true"), Is.EqualTo(NodeAbilities.None));
 
-    [Test]
-    public async Task A_system_that_delays_its_fsyncs_gets_kills_but_no_power_cuts([Values] bool delays)
-    {
-        using var directory = new WorldKit.TemporaryDirectory();
-        var plan = new Scenarios.Plans.Plan { Seed = 1, System = Path.Combine(directory.Path, "mine.yaml") };
-        File.WriteAllText(plan.System, $"command: [raft]\nports: {{client: 80}}\nclient: [my-client]\ndelayed-fsync: {delays}");
-
-        var abilities = await LocalWorld.AbilitiesAsync(Systems.SystemCatalog.Of(plan).Make(new(plan)), asked: [], default);
-
-        Assert.That(abilities.WhyUnsupported(FaultKind.Kill), Is.Null);
-        Assert.That($"{abilities.WhyUnsupported(FaultKind.Power)}".Contains("fsync"), Is.EqualTo(delays));
-    }
-
     [TestCase(FaultKind.Transfer)]
     [TestCase(FaultKind.Snapshot)]
     [TestCase(FaultKind.Membership)]

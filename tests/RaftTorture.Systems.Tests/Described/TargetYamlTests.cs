@@ -33,6 +33,11 @@ public sealed class TargetYamlTests
             Throws.TypeOf<PlanException>().With.Message.Contains("`raft-torture target check` can find that"));
     }
 
+    [TestCase("{when: never, is: never}", ExpectedResult = true)]
+    [TestCase("{when: always, is: never}", ExpectedResult = false)]
+    public bool Delayed_fsyncs_can_depend_on_an_option(string text) =>
+        TargetYaml.Parse($"{Small}\ndelayed-fsync: {text}", "small.yaml").DelaysFsync;
+
     [TestCase("False", ExpectedResult = false)]
     [TestCase("TRUE", ExpectedResult = true)]
     public bool Booleans_have_the_spellings_of_yaml(string text) => TargetYaml.Parse($"{Small}\ndurable: {text}", "small.yaml").IsDurable;
