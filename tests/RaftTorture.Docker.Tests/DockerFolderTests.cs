@@ -42,7 +42,10 @@ public sealed class DockerFolderTests
         }
     }
 
-    [TestCase("validate-k8s.yaml")]
+    [Test]
+    public void The_pods_of_a_validation_get_loop_devices_for_power_cuts() =>
+        Assert.That(DockerFolder.Read("validate-k8s.yaml"), Does.Contain("securityContext: {privileged: true}"));
+
     [TestCase("campaign-k8s.yaml")]
     public void A_pod_without_a_seccomp_profile_has_no_AppArmor_profile_either(string file) => Assert.That(
         DockerFolder.Read(file), Does.Contain("seccompProfile: {type: Unconfined}").And.Contain("appArmorProfile: {type: Unconfined}"));

@@ -30,7 +30,7 @@ public sealed class BadTargetTests
         "{status: 404, then: absent}", TestName = "A_target_that_ignores_a_kill")]
     [TestCase($"sh -c '[ ! -e {{here}}/once ] || exit 3; touch {{here}}/once; exec {Server}'",
         "failed to restart: node n1 ended with code 3", 10, "{status: 404, then: absent}", TestName = "A_target_that_starts_only_once")]
-    [TestCase("no-such-raft", "no-such-raft", TestName = "A_target_that_is_not_installed")]
+    [TestCase("no-such-raft", "No such file or directory; check that no-such-raft can be run", TestName = "A_target_that_is_not_installed")]
     public async Task A_target_that_cannot_be_tested_gets_a_one_line_error(
         string command, string complaint, int within = 10, string answer = "{status: 200, then: ok}")
     {
@@ -42,7 +42,9 @@ public sealed class BadTargetTests
 
         Assert.That(exitCode, Is.EqualTo(ExitCode.InternalError), output + error);
         Assert.That(error.Split('\n', StringSplitOptions.RemoveEmptyEntries), Has.Length.EqualTo(1), error);
-        Assert.That(error, Does.Contain(complaint).And.Contain("its log "));
+        var hasRun = command.StartsWith("sh ", StringComparison.Ordinal);
+        Assert.That(error, Does.Contain(complaint));
+        Assert.That(error.Contains("its log "), Is.EqualTo(hasRun), error);
         Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "summary.md")), Does.StartWith("### ? unknown").And.Contain("| start |"));
         Assert.That(TortureRun.ProcessesWith(_folder.FullName), Is.Empty);
     }

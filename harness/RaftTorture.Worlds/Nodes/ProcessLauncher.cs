@@ -39,9 +39,10 @@ internal static class ProcessLauncher
         }
         catch (Exception refused) when (refused is Win32Exception or IOException)
         {
+            var why = refused is Win32Exception error ? new Win32Exception(error.NativeErrorCode).Message : refused.Message;
             throw Shortage.IsCauseOf(refused)
                 ? Shortage.ToClusterException(refused)
-                : new ClusterException($"node {node} cannot be started: {refused.Message}; check that {command[0]} can be run", refused);
+                : new ClusterException($"node {node} cannot be started: {why}; check that {command[0]} can be run", refused);
         }
     }
 }

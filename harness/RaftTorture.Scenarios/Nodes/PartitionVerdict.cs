@@ -1,9 +1,9 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Nodes;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 
-namespace RaftTorture.Scenarios.Faults;
+namespace RaftTorture.Scenarios.Nodes;
 
 /// <summary>Checks that partitions cut the path that the nodes use. Probes show only that they cut the path of the probes.</summary>
 internal static class PartitionVerdict
