@@ -67,6 +67,25 @@ internal sealed class BaselineComparisonTests
         }
     }
 
+    [TestCase(true, true, ExpectedResult = true)]
+    [TestCase(true, false, ExpectedResult = false)]
+    [TestCase(false, false, ExpectedResult = true)]
+    public bool A_crash_that_the_baseline_has_too_is_shrunk_only_while_the_search_has_time(bool isOld, bool hasTime)
+    {
+        var crash = Failure with { Observed = TrialFailure.FromCrash(new("n1", TimeNs: 0) { ExitCode = 2, Error = "panic: log gap" }) };
+        var (triage, comparison, replays) = (new Triage([]) { HasBaseline = true }, new BaselineComparison(crash), Nothing);
+        triage.Add(crash, comparison: comparison);
+
+        for (comparison.PlanNext(replays, isDuplicate: false); !comparison.IsDone; comparison.PlanNext(replays, isDuplicate: false))
+        {
+            var (fails, episodes) = (isOld || !comparison.IsOnBaseline, comparison.Begin());
+            replays = replays.With(fails ? comparison.End([crash], last: null) : comparison.End([], new(episodes[^1], WhyNot: null)));
+        }
+
+        triage.Update();
+        return triage.Next(hasTime) is not null;
+    }
+
     [Test]
     public void A_failure_without_any_replay_is_unconfirmed() =>
         Assert.That(Nothing.Compare("any", Failure.Symptom).Status, Is.EqualTo(BaselineStatus.Unconfirmed));

@@ -41,7 +41,8 @@ internal sealed class FuzzSweep : Sweep
 
     private string TestCount => English.Count(Episodes.Episodes, "test");
 
-    private string FailureCount => $"{Episodes.Tallies.Sum(each => each.Failures)} failed";
+    private string FailureCount => $"{Episodes.Tallies.Sum(each => each.Failures)} failed"
+        + (Triage.All.Any(each => each.Comparison is { IsDone: false }) ? ", comparing with the baseline" : "");
 
     private string Counts =>
         $"{TestCount}, {English.Count(Episodes.Tallies.Sum(each => each.Tried.Count()), "distinct fault")}, {CoverageOf(Episodes.Tallies)}";

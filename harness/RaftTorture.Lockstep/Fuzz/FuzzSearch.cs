@@ -100,7 +100,7 @@ internal sealed class FuzzSearch(
     {
         if (NextComparison() is { } comparison)
             return Compare(comparison);
-        if (Triage.Next() is { } failure)
+        if (Triage.Next(episodes.HasTime()) is { } failure)
             return Shrink(failure);
         if (_replays.Where(each => each.WantsTrial()).MinBy(each => (each.Trials, each.Cost)) is { } replay)
         {
