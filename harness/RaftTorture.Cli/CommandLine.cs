@@ -19,7 +19,7 @@ public static partial class CommandLine
         new("raft-torture target new my-raft.yaml", "Creates a target file, which describes how to start and query your Raft."),
         new("raft-torture target check my-raft.yaml",
             "Checks the target file against a running cluster, and prints what to add or correct."),
-        new("raft-torture validate my-raft.yaml", "Tests your Raft for ten minutes, and writes an HTML report."),
+        new("raft-torture validate my-raft.yaml", "Tests your Raft for ten minutes or more, and writes an HTML report."),
     ];
 
     private static readonly (string Heading, NamedCommand[] Commands)[] Groups =

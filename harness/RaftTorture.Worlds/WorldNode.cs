@@ -149,6 +149,8 @@ internal sealed class WorldNode : INode, IDisposable
         if (Stopped.Process == process)
             return new AdminReply.Ok();
         (Stopped, process.IsEndExpected) = ((process, signal), true);
+        await _kernel.AskAsync(new BeginShutdown(process.Pid, Timeout.InfiniteTimeSpan), CancellationToken.None);
+        process.AwaitDescendants(_kernel);
         await _kernel.AskAsync(new SendSignal(process.Pid, signal) { IsTracer = isTraced }, cancellation);
         return new AdminReply.Ok();
     }

@@ -12,8 +12,11 @@ public sealed class ContainerRuntimeTests
     private const string Probe = """
         #include <stdio.h>
         #include <sys/socket.h>
+        #include <sys/syscall.h>
+        #include <unistd.h>
         int main(void) {
-            if (socket(FAMILY, SOCK_SEQPACKET, 0) < 0) perror("socket");
+            if (FAMILY == AF_UNSPEC && syscall(SYS_io_uring_setup, 0, 0) < 0) perror("io_uring");
+            else if (socket(FAMILY, SOCK_SEQPACKET, 0) < 0) perror("socket");
             else fputs("socket: created\n", stderr);
         }
         """;
@@ -45,6 +48,11 @@ public sealed class ContainerRuntimeTests
     [TestCase("AF_UNIX", "created")]
     public void Sockets_are_refused_by_their_family(string family, string result) =>
         Assert.That(RunContainer(family), Is.EqualTo((0, $"socket: {result}\n")));
+
+    /// <remarks>The kernel gives this error for a call that a filter leaves to a tracer, if there is none.</remarks>
+    [Test]
+    public void The_refusal_of_io_uring_is_left_to_the_tracer() =>
+        Assert.That(RunContainer("AF_UNSPEC"), Is.EqualTo((0, "io_uring: Function not implemented\n")));
 
     [Test]
     public void An_image_with_directories_at_proc_and_sys_starts()

@@ -132,8 +132,8 @@ public class ReportInBrowserTests : BrowserFixture
     [Test]
     public async Task The_table_of_a_search_fits_a_phone()
     {
-        FuzzRow[] rows = [new("install-snapshot/far-behind", FuzzState.Passed, "24 steps, 34 of 101 fault classes covered")];
-        var run = SyntheticRun.Of(operations: 50) with { Verdict = FuzzRow.Compose([], rows, "1 test") };
+        Verdict row = new("install-snapshot/far-behind", Validity.Valid, "24 steps, 34 of 101 fault classes covered");
+        var run = SyntheticRun.Of(operations: 50) with { Verdict = new("fuzz", Validity.Valid, "1 test") { Parts = [row] } };
         var page = (await Chromium.OpenAsync(HtmlReport.Render(run), width: 400)).Page;
 
         Assert.That((await page.GetByText("24 steps").BoundingBoxAsync())!.Width, Is.InRange(300, 400));

@@ -13,6 +13,9 @@ public sealed record SubjectStatus(string Name, Validity Validity, string Why)
     /// <summary>Whether a prerequisite is missing, so that more time would not test it.</summary>
     public bool IsSkipped { get; init; }
 
+    /// <summary>How many tests of it one case has run. It is not stored.</summary>
+    internal int Tests { get; init; }
+
     /// <summary>Whether an operation test has ended with a warning.</summary>
     public bool HasWarning { get; init; }
 

@@ -39,7 +39,7 @@ public sealed class ValidateCommand
             + "run the same command again to resume.")
         {
             flags._options.System,
-            new Example("raft-torture validate my-raft.yaml", "Tests your own system, usually for ten minutes."),
+            new Example("raft-torture validate my-raft.yaml", "Tests your own system for ten minutes or more."),
             new Example("raft-torture validate etcd --budget 240", "Tests etcd for four hours. As root, it also simulates power cuts."),
             { "Options", flags._isQuick, flags._budget, flags._options.Baseline, flags._stops, flags._seed, common.Jobs, common.Store },
         };

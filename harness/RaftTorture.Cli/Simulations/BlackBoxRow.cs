@@ -3,6 +3,8 @@ using RaftTorture.Checking.Streaming;
 using RaftTorture.Lockstep;
 using RaftTorture.Mutants;
 using RaftTorture.Reporting.Rules;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Cli.Simulations;
@@ -52,8 +54,8 @@ internal sealed class BlackBoxRow(Mutant? mutant)
     public string Add(int round, string method, Verdict verdict, TimeSpan took)
     {
         // A node that stops itself also stalls its cluster and logs it, so a stall counts only if nothing else failed.
-        var failed = SweepRow.AllIn(verdict) is [_, ..] rules
-            ? [.. rules.SelectMany(rule => rule.FoundBy)]
+        var failed = SweepRow.AllIn(verdict) is [_, ..] rows
+            ? [.. rows.Select(row => row.Harm).OfType<Harm>().Select(CheckerOf)]
             : verdict.Parts.Where(part => part.Validity == Validity.Invalid).Select(part => part.Checker).ToList();
         var outcome = failed.Exists(name => name is "linearizable" or StreamingCheckers.VerdictName or "replicas" or RuleOutcome.Elections)
             ? Clients
@@ -63,6 +65,14 @@ internal sealed class BlackBoxRow(Mutant? mutant)
         _runs[round] = (method, outcome, took);
         return outcome;
     }
+
+    private static string CheckerOf(Harm harm) => harm switch
+    {
+        Harm.WrongData => "linearizable",
+        Harm.TwoLeaders => RuleOutcome.Elections,
+        Harm.Stall => LivenessVerdict.Name,
+        _ => ProcessesVerdict.Name,
+    };
 
     private static bool IsFinding(string outcome) => outcome is Clients or Stall or Stop;
 

@@ -3,7 +3,6 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Campaigns;
-using RaftTorture.Reporting.Findings;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Scenarios.Plans;
 
@@ -58,17 +57,14 @@ internal sealed class FuzzSweep : Sweep
 
     private protected override IEnumerable<SubjectStatus> Items(Ledger ledger) =>
         from tally in Episodes.Tallies
-        let row = RowOf(tally, ledger)
-        select new SubjectStatus(row.Name, row.Validity, row.Why)
+        let status = StatusOf(tally, ledger)
+        let isOpen = status is { Validity: Validity.Unknown, IsSkipped: false }
+        select status with
         {
-            IsSkipped = row.IsSkipped,
+            Tests = tally.Episodes,
             IsUnfinished = IsCutShort && tally.IsUnfinished,
-            FailedSetup = row.State == FuzzState.NotTested && tally.SetupFailures.Last is { } why
-                ? Profile.DescribeFailedSetup(why, Audience)
-                : null,
-            Obstacle = row.IsSkipped && tally.Activity.NeedsTerms ? Profile.TermProblem
-                : row.State == FuzzState.NotTested ? tally.Blocker
-                : null,
+            FailedSetup = isOpen && tally.SetupFailures.Last is { } why ? Profile.DescribeFailedSetup(why, Audience) : null,
+            Obstacle = status.IsSkipped && tally.Activity.NeedsTerms ? Profile.TermProblem : isOpen ? tally.Blocker : null,
             Pairs = tally.Faults.Length,
             Coverage = CoverageOf([tally]),
             Classes = tally.ClassStates,
@@ -78,14 +74,10 @@ internal sealed class FuzzSweep : Sweep
             Tried = [.. tally.Tried.Select(fault => $"{tally.Activity}: {fault}")],
         };
 
-    private protected override Verdict Conclude(Ledger ledger)
+    private protected override Verdict Conclude(Validity validity) => SweepVerdict.OfFuzz(Result, validity, Counts) with
     {
-        FuzzRow[] findings = [.. Triage.Findings.Select(RowOf)];
-        var known = KnownBugCoverage.Count(Episodes.Tallies.SelectMany(tally => tally.KnownBugResults?.Values ?? []));
-        var counts = $"{Counts}, {English.Count(findings.Length, "finding")}{(known.All > 0 ? $"; {known}" : "")}";
-        var verdict = FuzzRow.Compose(findings, [.. Episodes.Tallies.Select(tally => RowOf(tally, ledger))], counts);
-        return Gaps().ToList() is [_, ..] gaps ? verdict with { Facts = [new("untested", string.Join("; ", gaps))] } : verdict;
-    }
+        Facts = Gaps().ToList() is [_, ..] gaps ? [new("untested", string.Join("; ", gaps))] : [],
+    };
 
     private Occurrence OccurrenceOf(FailureShrinker finding)
     {
@@ -114,56 +106,18 @@ internal sealed class FuzzSweep : Sweep
         return [.. Triage.All.Where(each => Triage.IdOf(each) == id)];
     }
 
-    private FuzzRow RowOf(FailureShrinker finding)
-    {
-        var seen = OccurrenceOf(finding);
-        var kept = Kept(finding.Failure.Trial);
-        var episodes = finding.Reproducer;
-        var all = AllOf(finding);
-        var others = TrialFailure.AllIn(kept.Verdict, episodes[^1]).Where(each => each.Id != finding.Symptom).Select(Story.Describe)
-            .ToList();
-        var activities = string.Join(", ", all.Select(each => each.First.Episodes[^1].Activity).Distinct());
-        var ext4 = FindingAssumptions.DescribeExt4(seen.Trigger);
-        var repeated = seen.Rate is { } rate ? $"It failed in {rate} replays on a new cluster." : "The time was up before a replay.";
-        return new FuzzRow(seen.Id, FuzzState.Finding, Story.Describe(finding.Failure.Observed))
-        {
-            Trials = all.Count,
-            Episode = $"{episodes[^1]}{(episodes.Length > 1 ? $", after {episodes.Length - 1} more" : "")}",
-            Cause = seen.Title,
-            PassingTests = string.Join('\n', FindingTitle.PassingTests(seen.Trigger)),
-            OtherFailures = others is [] ? null : string.Join("; ", others),
-            Repeated = $"{repeated} The search hit it in {English.Count(all.Count, "test")} of {activities}. {ext4}".TrimEnd(),
-            Directory = seen.Directory,
-            Repeat = seen.Repeat,
-            FoundBy = [.. kept.Verdict.Parts.Where(part => part.Validity == Validity.Invalid).Select(part => part.Checker)],
-            Story = seen.Story,
-        };
-    }
-
-    private FuzzRow RowOf(ActivityTally tally, Ledger ledger)
-    {
-        var (state, why) = StateOf(tally, ledger);
-        var hits = tally.Tried.ToLookup(each => each.Kind.Name);
-        return new FuzzRow(tally.Activity.Id, state, why)
-        {
-            Trials = tally.Episodes,
-            IsPartial = tally.Classes.Any(each => !each.IsCovered),
-            Accidents = tally.Faults.Select(each => each.Kind.Name).Distinct().ToDictionary(name => name, name => hits[name].Count()),
-        };
-    }
-
-    private (FuzzState State, string Why) StateOf(ActivityTally tally, Ledger ledger)
+    private SubjectStatus StatusOf(ActivityTally tally, Ledger ledger)
     {
         var id = tally.Activity.Id;
         if (tally.Failures > 0)
-            return (FuzzState.Failed, DescribeFailures(tally));
+            return new(id, Validity.Invalid, DescribeFailures(tally));
         if (ledger.InconclusiveOf(id).FirstOrDefault()?.Outcome is TrialOutcome.Inconclusive open)
-            return (FuzzState.NotTested, $"no result for {open.Why}");
+            return new(id, Validity.Unknown, $"no result for {open.Why}");
         if (tally.IsUntestable)
-            return (FuzzState.Untestable, WhyUntestable(Method.Fuzz, id, $"{tally.WhyNot}"));
+            return new(id, Validity.Unknown, WhyUntestable(Method.Fuzz, id, $"{tally.WhyNot}")) { IsSkipped = true };
         if (ledger.IsDecided(id))
-            return (FuzzState.Passed, CountsOf(tally));
-        return (FuzzState.NotTested, tally.WhyNot is { } why ? RuleOutcome.WithBlocker(why, tally.Blocker) : WhyNotRun);
+            return new(id, Validity.Valid, CountsOf(tally));
+        return new(id, Validity.Unknown, tally.WhyNot is { } why ? RuleOutcome.WithBlocker(why, tally.Blocker) : WhyNotRun);
     }
 
     private static string DescribeFailures(ActivityTally tally) => tally switch

@@ -41,36 +41,23 @@ internal sealed class RuleSweep : Sweep
     private protected override IEnumerable<SubjectStatus> Items(Ledger ledger) =>
         from tally in Search.Tallies
         orderby Rule.All.IndexOf(tally.Rule)
-        let row = new RuleRow(tally.Rule, OutcomeOf(tally, ledger))
-        select new SubjectStatus(row.Name, row.Validity, row.Why)
+        let outcome = OutcomeOf(tally, ledger)
+        let validity = outcome.State > RuleState.Held ? Validity.Invalid
+            : outcome.State == RuleState.Held ? Validity.Valid
+            : Validity.Unknown
+        let isSkipped = outcome.State == RuleState.Untestable
+        select new SubjectStatus(tally.Rule.Name, validity, outcome.Why)
         {
-            IsSkipped = row.IsSkipped,
-            IsUnfinished = IsCutShort && row.Outcome.State == RuleState.NotTested,
-            FailedSetup = row.Outcome.State == RuleState.NotTested && tally.FailedSetup is { } why
+            Tests = tally.Trials,
+            IsSkipped = isSkipped,
+            IsUnfinished = IsCutShort && outcome.State == RuleState.NotTested,
+            FailedSetup = outcome.State == RuleState.NotTested && tally.FailedSetup is { } why
                 ? Profile.DescribeFailedSetup(why, Audience)
                 : null,
-            Obstacle =
-                row.IsSkipped && tally.Rule.WhyUntestable(Profile) == Profile.NeedOfTerms ? Profile.TermProblem : row.Outcome.Blocker,
+            Obstacle = isSkipped && tally.Rule.WhyUntestable(Profile) == Profile.NeedOfTerms ? Profile.TermProblem : outcome.Blocker,
         };
 
-    private protected override Verdict Conclude(Ledger ledger)
-    {
-        var crashes = Search.Failures.Where(each => each.Failure.Crash is not null).ToList();
-        return RuleRow.Compose([.. Search.Tallies.Select(tally => RowOf(tally, ledger)), .. crashes.Select(RowOfCrash)]);
-
-        RuleRow RowOfCrash(RuleFailure each, int index)
-        {
-            var isAtStart = each.Failure.Crash!.IsAtStart;
-            var kind = isAtStart ? Rule.Restart : Rule.Crash;
-            var earlier = crashes.Take(index).Count(other => other.Failure.Crash!.IsAtStart == isAtStart);
-            return Row(each.Rule, new(RuleState.Broken, Story.Describe(each.Failure)), each.Trial) with
-            {
-                Rule = earlier == 0 ? kind : kind with { Name = $"{kind.Name}-{earlier + 1}" },
-                Trials = 1,
-                Story = OccurrenceOf(each).Story,
-            };
-        }
-    }
+    private protected override Verdict Conclude(Validity validity) => SweepVerdict.OfRules(Result, validity);
 
     private int Count(RuleState state) => Search.Tallies.Count(tally => Search.OutcomeOf(tally)?.State == state);
 
@@ -116,27 +103,4 @@ internal sealed class RuleSweep : Sweep
         var alone = Plan with { Rules = [rule.Name], StopAtViolation = false, WriteBack = ran.WriteBack };
         return (Template with { Plan = ran.AfterRules is null ? alone : ran }).Repeat;
     }
-
-    /// <summary>Builds the row of a rule, which shows the timeline of one failure and lists the other failures.</summary>
-    private RuleRow RowOf(RuleTally tally, Ledger ledger)
-    {
-        var (outcome, trial) = (OutcomeOf(tally, ledger), Search.ExplainingTrial(tally.Rule));
-        var others = Search.Failures.Where(each => each.Rule == tally.Rule && each.Failure.Crash is null)
-            .Skip(outcome.State > RuleState.Held ? 1 : 0)
-            .Select(each => $". Also, in {FolderOf(each.Trial)}: {Story.Describe(each.Failure)}");
-        var trigger = outcome.State == RuleState.Broken && tally.Trigger is { } tested ? FindingTitle.WhatItTakes(tested) : "";
-        return Row(tally.Rule, outcome with { Why = outcome.Why + trigger + string.Concat(others) }, trial) with
-        {
-            Trials = tally.Trials,
-            BuiltVariants = tally.PassedVariants,
-        };
-    }
-
-    private RuleRow Row(Rule rule, RuleOutcome outcome, string? trial) => trial is null ? new(rule, outcome) : new(rule, outcome)
-    {
-        Directory = FolderOf(trial),
-        Repeat = RepeatOf(rule, trial),
-        FoundBy = [.. Kept(trial).Verdict.Parts.Where(part => part.Validity == Validity.Invalid).Select(part => part.Checker)],
-        Story = Story.Sentences(Kept(trial)),
-    };
 }

@@ -128,7 +128,8 @@ public abstract class Sweep
     private protected bool IsCutShort { get; private set; } = true;
 
     /// <summary>The missing prerequisites that this sweep has detected. Each would let more be tested.</summary>
-    private IEnumerable<Prerequisite> Lacks => _abilities is null ? [] : MissingPrerequisites.Find(_abilities, Profile, Plan, System);
+    private protected IEnumerable<Prerequisite> Lacks =>
+        _abilities is null ? [] : MissingPrerequisites.Find(_abilities, Profile, Plan, System);
 
     private protected Audience Audience => field ??= SystemCatalog.AudienceOf(System);
 
@@ -227,23 +228,23 @@ public abstract class Sweep
     /// <summary>Returns the result of each rule or activity.</summary>
     private protected abstract IEnumerable<SubjectStatus> Items(Ledger ledger);
 
-    /// <summary>Builds the verdict, with a summary and one part for each row of the result table.</summary>
-    private protected abstract Verdict Conclude(Ledger ledger);
+    /// <summary>Writes the <see cref="Result"/> as a verdict.</summary>
+    private protected abstract Verdict Conclude(Validity validity);
 
     private Verdict Decide()
     {
         var ledger = Search.Ledger;
-        var verdict = Conclude(ledger);
+        var validity = ledger.Decide(requiresPrerequisites: AreNamed);
+        var verdict = Conclude(validity);
         var skipped = ledger.SkippedChecks()
             .Select(each => $"{English.Count(each.Count, "test")} did not check {each.Check.Check}, because {each.Check.Why}");
         KeyValuePair<string, string>[] notChecked = skipped.Any() ? [new(RuleOutcome.NotChecked, string.Join("; ", skipped))] : [];
         var warnings = ledger.Warnings.Select(warning => KeyValuePair.Create(RuleOutcome.Warning, warning.Describe(Audience)));
-        var validity = ledger.Decide(requiresPrerequisites: AreNamed);
         if (validity == Validity.Unknown && ledger.AbandonedChecks.FirstOrDefault() is { } abandoned)
             verdict = verdict with { Summary = $"{verdict.Summary}; {Ledger.Describe(abandoned)}" };
         if (_storeProblem is not null && validity != Validity.Invalid)
-            (validity, verdict) = (Validity.Unknown, verdict with { Summary = _storeProblem });
-        return verdict with { Validity = validity, Facts = [.. verdict.Facts, .. notChecked, .. warnings] };
+            verdict = verdict with { Validity = Validity.Unknown, Summary = _storeProblem };
+        return verdict with { Facts = [.. verdict.Facts, .. notChecked, .. warnings] };
     }
 
     /// <summary>Reports the current phase as progress, until the first cluster finishes and there are results to count.</summary>

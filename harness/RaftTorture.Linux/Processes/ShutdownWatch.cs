@@ -50,29 +50,41 @@ internal sealed class ShutdownWatch : IAsyncDisposable
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
-    private readonly ConcurrentDictionary<int, Task<int?>> _watches = [];
+    /// <summary>How long a server may outlive its script, if its shutdown has no timeout.</summary>
+    private static readonly TimeSpan OrphanTimeout = TimeSpan.FromSeconds(60);
+
+    private readonly ConcurrentDictionary<int, (Task<int?> End, CancellationTokenSource Deadline, TimeSpan Timeout)> _watches = [];
     private readonly CancellationTokenSource _disposed = new();
 
     /// <summary>Call it before the signal is sent, because the descendants get another parent when theirs exits.</summary>
-    public void Begin(int pid, TimeSpan timeout, CancellationToken cancellation) =>
-        _watches[pid] = WatchAsync(pid, Task.WhenAny(Task.Delay(timeout, cancellation), Task.Delay(timeout, _disposed.Token)));
+    public void Begin(int pid, TimeSpan timeout, CancellationToken cancellation)
+    {
+        var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _disposed.Token);
+        deadline.CancelAfter(timeout);
+        _watches[pid] = (WatchAsync(pid, deadline.Token), deadline, timeout);
+    }
 
     /// <summary>Waits for the descendants of a process that has exited with this code, if its shutdown is being watched.</summary>
     /// <returns>The code of a crash among them, <see cref="NodeExit.UnknownCode"/> if a server's end was unseen, or its own.</returns>
     public async Task<int> EndAsync(int pid, int code)
     {
-        var watched = _watches.TryRemove(pid, out var watch) ? await watch : null;
+        if (!_watches.TryRemove(pid, out var watch))
+            return code;
+        using var deadline = watch.Deadline;
+        if (watch.Timeout == Timeout.InfiniteTimeSpan)
+            deadline.CancelAfter(OrphanTimeout);
+        var watched = await watch.End;
         return CrashSignals.Contains(code - 128) ? code : watched ?? code;
     }
 
     public async ValueTask DisposeAsync()
     {
         await _disposed.CancelAsync();
-        await Task.WhenAll(_watches.Values);
+        await Task.WhenAll(_watches.Values.Select(watch => watch.End));
         _disposed.Dispose();
     }
 
-    private static async Task<int?> WatchAsync(int pid, Task deadline)
+    private static async Task<int?> WatchAsync(int pid, CancellationToken deadline)
     {
         var children = ProcessTree.Descendants(pid).ToList()
             .ConvertAll(child => (IsServer: IsServerOfScript(child), End: AwaitSignalAsync(child, deadline)));
@@ -90,7 +102,7 @@ internal sealed class ShutdownWatch : IAsyncDisposable
         && KernelFiles.ListDescriptors(pid).Any(open => open.Target.StartsWith("socket:", StringComparison.Ordinal));
 
     /// <returns>The signal that has ended the process, or 0 if it has exited; null if its parent has taken its status unseen.</returns>
-    private static async Task<int?> AwaitSignalAsync(int pid, Task deadline)
+    private static async Task<int?> AwaitSignalAsync(int pid, CancellationToken deadline)
     {
         using var process = OtherProcess.Open(pid);
         var started = ProcStat.Read(pid)?.StartTicks;
@@ -99,7 +111,7 @@ internal sealed class ShutdownWatch : IAsyncDisposable
             // The main thread can be a zombie while other threads still hold the sockets and files of the process.
             if (stat.IsDead && ProcessTree.ThreadsOf(pid).Length <= 1)
                 return (ProcStat.Read(pid)?.ExitStatus ?? OtherProcess.ReadExitStatus(process)) & 127;
-            if (deadline.IsCompleted)
+            if (deadline.IsCancellationRequested)
             {
                 Signal.Kill.SendTo(pid);
                 return (int)Signal.Kill;

@@ -111,7 +111,7 @@ internal static class Triggers
     /// Whether a failure is a failed restart after a plain power cut. A file of the first start may not be durable then, which would fail
     /// every later test too. Those tests let the disks write back first, as the kernel would within 30 s.
     /// </summary>
-    internal static bool SuggestsWriteBack(string id, TriggerClass faults) => id.StartsWith("no-restart-", StringComparison.Ordinal)
+    internal static bool SuggestsWriteBack(string id, TriggerClass faults) => LoggedError.IsRestartId(id)
         && (faults & (TriggerClass.PowerCut | TriggerClass.TornWrite | TriggerClass.DiskError)) == TriggerClass.PowerCut;
 
     /// <summary>Builds an id such as <c>wrong-data-after-snapshot-install-and-power-cut</c>.</summary>
@@ -121,7 +121,7 @@ internal static class Triggers
     /// <returns>Null if the id has no trigger, like that of a rule, of a crash with a message, or of an earlier version.</returns>
     public static (string Symptom, TriggerClass Trigger)? ParseId(string id)
     {
-        var isCrash = id.StartsWith("crash-", StringComparison.Ordinal) || id.StartsWith("no-restart-", StringComparison.Ordinal);
+        var isCrash = LoggedError.IsCrashId(id);
         if (isCrash && !LoggedError.IsBareId(id.Split([After, WithoutFault], StringSplitOptions.None)[0]))
             return null;
         if (id.EndsWith(WithoutFault, StringComparison.Ordinal))

@@ -215,9 +215,6 @@ public sealed record Rule(string Name, string Statement, string Source)
         Violation = "A node exited unexpectedly, or logged a failure.",
     };
 
-    /// <summary>False for <see cref="Restart"/> and <see cref="Crash"/>.</summary>
-    public bool HasScenario => Find(Name) is not null;
-
     /// <summary>Whether this is <see cref="Crash"/>, or a numbered copy of it.</summary>
     public bool IsCrash => Statement == Crash.Statement;
 

@@ -123,7 +123,7 @@ public static class RunTestCases
         var group = $"{record.Plan.Name} seed {record.Plan.Seed}";
         var seconds = record.Phases.Select(phase => phase.TimeNs / NsPerSecond).DefaultIfEmpty().Max();
         if (SweepRow.AllIn(record.Verdict) is [_, ..] rules)
-            return [.. rules.Where(row => row is not FuzzRow { State: FuzzState.Failed }).Select(row => row.ToTestCase(group))];
+            return [.. rules.Where(row => row.State != SweepState.Failed).Select(row => row.ToTestCase(group))];
         IReadOnlyList<Verdict> parts = record.Verdict.Parts.Count > 0 ? record.Verdict.Parts : [record.Verdict];
         return [.. parts.Select((part, i) => Of(part, group) with { Seconds = i == 0 ? seconds : 0, Details = DetailsOf(part, record) })];
     }

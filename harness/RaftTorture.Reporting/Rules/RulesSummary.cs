@@ -19,7 +19,8 @@ internal static class RulesSummary
     public static void Write(
         IAnsiConsole console, RunRecord record, IReadOnlyList<SweepRow> rows, string runDirectory, bool hasReport, string? findings)
     {
-        var table = rows[0] is RuleRow ? Plain("rule", "result", "why") : Plain("activity", "result", "what was tried");
+        var (_, subject, why) = HeadingsOf(record);
+        var table = Plain(subject, "result", why);
         table.Columns[0].NoWrap();
         table.Columns[1].NoWrap();
         foreach (var row in InTable(rows))
@@ -33,7 +34,7 @@ internal static class RulesSummary
         foreach (var (n, row) in Failed(rows).Index())
         {
             console.Write(new Text($"{row.Title}{(row.Source is "" ? "" : $" ({row.Source})")}\n", StyleOf(row.Validity)));
-            WriteStory(console, n < MaxStories ? row.Story : [.. row.Story.TakeLast(row is FuzzRow ? 1 : 0)]);
+            WriteStory(console, n < MaxStories ? row.Story : [.. row.Story.TakeLast(row.State == SweepState.Finding ? 1 : 0)]);
             foreach (var (name, text) in row.Notes)
                 WriteFact(console, name, text);
             if (hasReport)
@@ -93,12 +94,13 @@ internal static class RulesSummary
     /// Lists the failures, broken rules first. Among those, the shortest timeline comes first, because it involves the fewest other rules.
     /// </summary>
     public static IEnumerable<SweepRow> Failed(IReadOnlyList<SweepRow> rows) => rows
-        .Where(row => row.Validity == Validity.Invalid && row is not FuzzRow { State: FuzzState.Failed })
-        .OrderByDescending(row => (row as RuleRow)?.Outcome.State)
-        .ThenBy(row => row.Story.Count);
+        .Where(row => row.Validity == Validity.Invalid && row.State != SweepState.Failed)
+        .OrderBy(row => (row.State != SweepState.Broken, row.Story.Count));
 
-    public static IEnumerable<SweepRow> InTable(IReadOnlyList<SweepRow> rows) =>
-        rows.Where(row => row is not FuzzRow { State: FuzzState.Finding });
+    public static IEnumerable<SweepRow> InTable(IReadOnlyList<SweepRow> rows) => rows.Where(row => row.State != SweepState.Finding);
+
+    public static (string Table, string Subject, string Why) HeadingsOf(RunRecord record) =>
+        record.Verdict.Checker == SweepVerdict.Rules ? ("Rules", "rule", "why") : ("Activities", "activity", "what was tried");
 }
 
 /// <summary>The <c>report.html</c> of <c>rules</c> or <c>fuzz</c>. It links to the reports of the tests that were kept.</summary>
@@ -107,7 +109,7 @@ internal static class RulesPage
     public static string Render(RunRecord record, IReadOnlyList<SweepRow> rows, IReadOnlyList<(string Address, string Text)> related)
     {
         var validity = record.Verdict.Validity;
-        var (heading, subject, why) = rows[0] is RuleRow ? ("Rules", "rule", "why") : ("Activities", "activity", "what was tried");
+        var (heading, subject, why) = RulesSummary.HeadingsOf(record);
         var title = $"{VerdictWords.Symbol(validity)} {record.Plan.Name}";
         var facts = Elements.List("ul", record.Verdict.Facts.Select(fact => $"{fact.Key}: {fact.Value}"));
         var header = PageTemplate.Header(record.Plan.Name, validity, record.Verdict.Summary, facts);
@@ -134,7 +136,7 @@ internal static class RulesPage
           <td>{row.Description} <span class="muted">{row.Name}{(row.Source is "" ? "" : "; ")}{row.Source}</span></td>
           <td class="{VerdictWords.Word(row.Validity)}">{VerdictWords.Symbol(row.Validity)} {row.Word}</td>
           <td>{row.Why}</td>
-          <td class="count">{row.Trials}</td>
+          <td class="count">{row.Tests}</td>
         </tr>
         """);
 }

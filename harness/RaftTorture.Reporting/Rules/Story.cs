@@ -22,16 +22,16 @@ public static class Story
     public static string FindingOf(Verdict trial) =>
         TrialFailure.AllIn(trial, episode: null).Select(Describe).FirstOrDefault(trial.Summary);
 
-    /// <summary>A failure in one line.</summary>
-    internal static string Describe(TrialFailure failure) =>
-        failure.Crash is { } crash ? LoggedError.Describe(crash, crash.Node) : failure.Part!.Summary;
-
     /// <summary>Returns when the test that the timeline shows began.</summary>
     internal static long StartOf(RunRecord record) =>
         FindTests(record) is (var starts, >= 0 and var shown) ? record.Moves[starts[shown]].TimeNs : 0;
 
     /// <summary>Returns the sentences with their actions. In a failed test, one of them also quotes a message.</summary>
     internal static List<StoryStep> Steps(RunRecord record) => DecisiveMessage.Quote([.. Split(record)], record);
+
+    /// <summary>A failure in one line.</summary>
+    private static string Describe(TrialFailure failure) =>
+        failure.Crash is { } crash ? LoggedError.Describe(crash, crash.Node) : failure.Part!.Summary;
 
     /// <summary>
     /// Splits the actions into steps. It omits those before the scenario, and those of the final checks except for their reads' responses.

@@ -1,78 +1,90 @@
-using System.Collections.Immutable;
-using System.Globalization;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
+using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Exports;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Rules;
 
-/// <summary>One result of <c>rules</c> or <c>fuzz</c>. It is stored as a part of the verdict, with these values as its facts.</summary>
-public closed record SweepRow
+/// <summary>Reads one part of a <see cref="SweepVerdict"/>: a rule, an activity or a finding.</summary>
+/// <remarks>The names of the facts and of the states are stored, so they cannot change.</remarks>
+public sealed record SweepRow(Verdict Part)
 {
-    private const string StoryFact = "story ";
+    internal const string StateFact = "state", TestsFact = "trials", PartialFact = "pairs left", DirectoryFact = "directory",
+        RepeatFact = "repeat", HarmFact = "harm", TitleFact = "likely cause", EpisodeFact = "episode", OthersFact = "other failures",
+        PassesFact = "passes", IdFact = "id", SeenFact = "repeated", StoryFact = "story ";
 
-    public abstract string Name { get; }
+    /// <summary>The facts that are shown below a timeline, with their labels.</summary>
+    private static readonly (string Fact, string Label)[] Labels =
+        [(OthersFact, "also"), (EpisodeFact, "fails"), (PassesFact, "passes"), (IdFact, "id"), (SeenFact, "seen")];
 
-    /// <summary>What it is about, as a sentence.</summary>
-    public abstract string Description { get; }
+    public string Name => Part.Checker;
 
-    /// <summary>The section of the paper; empty if it has none.</summary>
-    public virtual string Source => "";
-
-    public abstract Validity Validity { get; }
-
-    /// <summary>Whether it needs something that the system, its target file or the machine lacks.</summary>
-    public abstract bool IsSkipped { get; }
-
-    /// <summary>The result in a word or two.</summary>
-    public abstract string Word { get; }
+    public Validity Validity => Part.Validity;
 
     /// <summary>The finding, the evidence or the reason.</summary>
-    public abstract string Why { get; }
+    public string Why => Part.Summary;
+
+    /// <summary>The symptom of its failure; null if it has none.</summary>
+    public Harm? Harm => Enum.TryParse<Harm>(this[HarmFact], out var harm) ? harm : null;
+
+    internal SweepState State => Enum.TryParse<SweepState>(this[StateFact], ignoreCase: true, out var state) ? state : default;
+
+    /// <summary>What it is about, as a sentence.</summary>
+    internal string Description => Rule?.Statement ?? Activity.All.FirstOrDefault(activity => activity.Id == Name)?.Description ?? "";
+
+    /// <summary>The section of the paper; empty if it has none.</summary>
+    internal string Source => Rule?.Source ?? "";
+
+    /// <summary>The number of tests on which the result is based.</summary>
+    internal string? Tests => this[TestsFact];
+
+    /// <summary>The directory of the failed test, relative to the run directory; null if there is none.</summary>
+    internal string? Directory => this[DirectoryFact];
+
+    /// <summary>The command that reproduces the failure.</summary>
+    internal string? Repeat => this[RepeatFact];
+
+    internal IReadOnlyList<string> Story =>
+        [.. Part.Facts.Where(fact => fact.Key.StartsWith(StoryFact, StringComparison.Ordinal)).Select(fact => fact.Value)];
+
+    /// <summary>The result in a word or two.</summary>
+    internal string Word => State switch
+    {
+        SweepState.Held or SweepState.Passed => this[PartialFact] is null ? "passed" : "partly passed",
+        SweepState.Broken => Rule is { IsCrash: true } ? "found" : "violated",
+        SweepState.FailedEarlier => "failed earlier",
+        SweepState.Failed or SweepState.Finding => "failed",
+        _ => "not tested",
+    };
 
     /// <summary>The result in one sentence.</summary>
-    public abstract string Title { get; }
-
-    /// <summary>The labelled notes that are shown below the timeline.</summary>
-    public virtual IEnumerable<(string Name, string Text)> Notes => [];
-
-    /// <summary>The number of tests or episodes on which the result is based.</summary>
-    public int Trials { get => Number("trials"); init => this["trials"] = $"{value}"; }
-
-    /// <summary>The directory of the test that was kept, relative to the run directory; null if there is none.</summary>
-    public string? Directory { get => this["directory"]; init => this["directory"] = value; }
-
-    /// <summary>The command that reproduces the result.</summary>
-    public string? Repeat { get => this["repeat"]; init => this["repeat"] = value; }
-
-    /// <summary>The checkers that have a finding in the test that was kept.</summary>
-    public IReadOnlyList<string> FoundBy
+    internal string Title => State switch
     {
-        get => this["found by"]?.Split(", ") ?? [];
-        init => this["found by"] = value.Count == 0 ? null : string.Join(", ", value);
-    }
+        SweepState.Broken when Rule is { IsCrash: true } => Rule.Violation,
+        SweepState.Broken => $"{Name} is violated: {Rule?.Violation}",
+        SweepState.FailedEarlier => $"The system failed in the {Name} scenario, but that rule was not shown to be the cause.",
+        SweepState.Finding => $"{this[TitleFact]}",
+        SweepState.Held => $"{Name} passed: {Description}",
+        _ => Validity == Validity.Unknown ? $"{Name} was not tested." : $"{Name} {Word}.",
+    };
 
-    public IReadOnlyList<string> Story
-    {
-        get => [.. Facts.Where(fact => fact.Key.StartsWith(StoryFact, StringComparison.Ordinal)).Select(fact => fact.Value)];
-        init => Facts = Facts.RemoveAll(fact => fact.Key.StartsWith(StoryFact, StringComparison.Ordinal))
-            .AddRange(value.Select((sentence, n) => KeyValuePair.Create($"{StoryFact}{n + 1}", sentence)));
-    }
+    internal IEnumerable<(string Name, string Text)> Notes =>
+        from label in Labels
+        from line in this[label.Fact]?.Split('\n', StringSplitOptions.RemoveEmptyEntries) ?? []
+        select (label.Label, line);
 
-    private protected ImmutableList<KeyValuePair<string, string>> Facts { get; init; } = [];
+    private Rule? Rule => State == SweepState.Finding ? null : Rule.Find(Name) ?? Rule.FindExit(Name);
 
-    /// <summary>The value of a fact; null if the row does not have it.</summary>
-    private protected string? this[string name]
-    {
-        get => Facts.Find(fact => fact.Key == name).Value;
-        init => Facts = Facts.RemoveAll(fact => fact.Key == name).AddRange(value is null ? [] : [new(name, value)]);
-    }
+    private string? this[string name] => Part.Facts.FirstOrDefault(fact => fact.Key == name).Value;
 
     /// <summary>Reads the rows from a verdict; empty if it is not a verdict of <c>rules</c> or <c>fuzz</c>.</summary>
-    public static IReadOnlyList<SweepRow> AllIn(Verdict run) => [.. RuleRow.AllIn(run), .. FuzzRow.AllIn(run)];
+    public static IReadOnlyList<SweepRow> AllIn(Verdict run) =>
+        run.Checker is SweepVerdict.Rules or SweepVerdict.Fuzz ? [.. run.Parts.Select(part => new SweepRow(part))] : [];
 
-    public Trial ToTestCase(string group) => new(group, Name, Validity, Name, $"{Title} ({Why})")
+    internal Trial ToTestCase(string group) => new(group, Name, Validity, Name, $"{Title} ({Why})")
     {
-        IsSkipped = IsSkipped,
+        IsSkipped = State == SweepState.Untestable,
         File = Directory is null ? "results.json" : $"{Directory}/history.jsonl",
         Details = string.Join('\n', [
             .. Story.Select((sentence, n) => $"{n + 1}. {sentence}"),
@@ -80,17 +92,23 @@ public closed record SweepRow
             .. Repeat is null ? [] : (string[])["", "repeat:", Repeat],
         ]),
     };
+}
 
-    /// <summary>Creates a verdict with these rows as its parts. It stays unknown until the ledger decides it.</summary>
-    private protected static Verdict Compose(string checker, string summary, IEnumerable<Verdict> rows) =>
-        new(checker, Validity.Unknown, summary) { Parts = [.. rows] };
+/// <summary>The results of a rule and of an activity, the worst last.</summary>
+internal enum SweepState
+{
+    NotTested,
+    Untestable,
 
-    /// <summary>Reads the state of a row, or returns the default value if this version does not know that state.</summary>
-    private protected static T StateOf<T>(Verdict part)
-        where T : struct, Enum =>
-        Enum.TryParse<T>(part.Facts.FirstOrDefault(fact => fact.Key == "state").Value, ignoreCase: true, out var state) ? state : default;
+    /// <summary>A rule has passed.</summary>
+    Held,
 
-    private protected int Number(string name) => int.TryParse(this[name], CultureInfo.InvariantCulture, out var number) ? number : 0;
+    /// <summary>An activity has passed.</summary>
+    Passed,
+    FailedEarlier,
+    Broken,
 
-    private protected Verdict ToVerdict(Enum state) => new(Name, Validity, Why) { Facts = [new("state", $"{state}"), .. Facts] };
+    /// <summary>An activity has failed. Its findings have rows of their own.</summary>
+    Failed,
+    Finding,
 }

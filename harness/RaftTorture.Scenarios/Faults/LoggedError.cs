@@ -133,6 +133,11 @@ public static partial class LoggedError
     /// <summary>The line that matched a failure pattern, for a node that is still running.</summary>
     private static string? MatchedLine(NodeFailure failure) => failure is { ExitCode: null, Log: [var only] } ? only : null;
 
+    /// <summary>Whether an id is that of an exit, a logged failure or a failed restart.</summary>
+    public static bool IsCrashId(string id) => id.StartsWith("crash-", StringComparison.Ordinal) || IsRestartId(id);
+
+    public static bool IsRestartId(string id) => id.StartsWith("no-restart-", StringComparison.Ordinal);
+
     private static string PrefixOf(NodeFailure failure) => failure.IsAtStart ? "no-restart-" : "crash-";
 
     private static string SlugOfEnd(NodeFailure failure) => HowEnded(failure.ExitCode).Replace(' ', '-').ToLowerInvariant();

@@ -1,7 +1,7 @@
 # Describes your Raft system for raft-torture: how to start a node, and how to read and write.
 #
 #   raft-torture target check my-raft.yaml      infers the missing fields by experiment, and prints the lines to paste here
-#   raft-torture validate my-raft.yaml          tests the system for ten minutes, and gives a verdict
+#   raft-torture validate my-raft.yaml          tests the system for ten minutes or more, and gives a verdict
 #
 # Texts in this file can contain these placeholders. Put such texts in quotes.
 #   {node} {number}     the node's name, such as n1, and its number, such as 1

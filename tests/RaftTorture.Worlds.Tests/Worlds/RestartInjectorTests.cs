@@ -1,8 +1,10 @@
 using RaftTorture.Linux.Cleanup;
+using RaftTorture.Linux.Processes;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Faults;
+using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Tests.Worlds;
 
@@ -87,6 +89,25 @@ public sealed class RestartInjectorTests
         using var directory = new TemporaryDirectory();
         using var node = new WorldNode(new("n1", System.Net.IPAddress.Loopback, "/data"), [], null!, null!, directory.Path);
         Assert.That(node.IsSurprise(new PaperProcess(1_000_000_000), code), Is.EqualTo(isSurprise));
+    }
+
+    [TestCase("ctypes.string_at(0)", true)]
+    [TestCase("os._exit(0)", false)]
+    public async Task A_crash_after_the_signal_to_leave_is_unexpected_behind_a_start_script_too(string end, bool isSurprise)
+    {
+        using var directory = new TemporaryDirectory();
+        await using var kernel = new OwnKernel();
+        using var node = new WorldNode(new("n1", System.Net.IPAddress.Loopback, "/data"), [], null!, kernel, directory.Path);
+        var server = $"import ctypes, os, signal, time; signal.signal(15, lambda *_: (time.sleep(0.7), {end})); "
+            + "os.mkdir('up'); signal.pause()";
+        string[] command = ["sh", "-c", "ulimit -c 0; python3 -c \"$0\"; exit", server];
+        var process = new NodeProcess(ProcessLauncher.Start("n1", command, [], directory.Path, isTied: true), node.Log, "/data");
+        node.Begin(process);
+        Assert.That(() => Directory.Exists($"{directory.Path}/up"), Is.True.After((int)Hang.Limit.TotalMilliseconds, 20));
+
+        await node.LeaveAsync(Signal.Terminate, isTraced: false, default);
+
+        Assert.That(node.IsSurprise(process, await process.Ended.WaitAsync(Hang.Limit)), Is.EqualTo(isSurprise));
     }
 
     [Test]

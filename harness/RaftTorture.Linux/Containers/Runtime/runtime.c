@@ -198,7 +198,7 @@ static void write_file(const char *path, const char *text) {
 static const short refused_calls[] = {
     __NR_acct, __NR_add_key, __NR_bpf, __NR_clock_settime, __NR_delete_module, __NR_fanotify_init, __NR_finit_module, __NR_fsconfig,
     __NR_fsmount, __NR_fsopen, __NR_fspick, __NR_get_mempolicy, __NR_init_module, __NR_io_uring_enter, __NR_io_uring_register,
-    __NR_io_uring_setup, __NR_kcmp, __NR_kexec_file_load, __NR_kexec_load, __NR_keyctl, __NR_lookup_dcookie, __NR_mbind,
+    __NR_kcmp, __NR_kexec_file_load, __NR_kexec_load, __NR_keyctl, __NR_lookup_dcookie, __NR_mbind,
     __NR_migrate_pages, __NR_mount, __NR_mount_setattr, __NR_move_mount, __NR_move_pages, __NR_open_by_handle_at, __NR_open_tree,
     __NR_perf_event_open, __NR_pidfd_getfd, __NR_pivot_root, __NR_process_madvise, __NR_quotactl, __NR_quotactl_fd, __NR_reboot,
     __NR_request_key, __NR_set_mempolicy, __NR_set_mempolicy_home_node, __NR_setdomainname, __NR_sethostname, __NR_setns,
@@ -227,6 +227,7 @@ static void install_filter(void) {
     emit(LOAD, NUMBER, 0, 0);
     decide_if(BPF_JGT, FUTEX_REQUEUE, UNKNOWN); /* Calls that are newer than the list. */
     decide_if(BPF_JEQ, __NR_clone3, UNKNOWN);   /* A filter cannot read its flags. Programs fall back to clone. */
+    decide_if(BPF_JEQ, __NR_io_uring_setup, SECCOMP_RET_TRACE); /* The tracer refuses and counts it. Without one, it is unknown. */
     for (int n = 0; n < COUNT(refused_calls); n++) decide_if(BPF_JEQ, refused_calls[n], REFUSE);
 
     emit(BPF_JMP | BPF_JEQ, __NR_clone, 0, 4), emit(LOAD, FIRST_ARGUMENT, 0, 0);
