@@ -67,10 +67,11 @@ internal sealed class BaselineComparisonTests
         }
     }
 
-    [TestCase(true, true, ExpectedResult = true)]
-    [TestCase(true, false, ExpectedResult = false)]
-    [TestCase(false, false, ExpectedResult = true)]
-    public bool A_crash_that_the_baseline_has_too_is_shrunk_only_while_the_search_has_time(bool isOld, bool hasTime)
+    [TestCase(true, true, true, ExpectedResult = true)]
+    [TestCase(true, true, false, ExpectedResult = false)]
+    [TestCase(false, false, false, ExpectedResult = false)]
+    [TestCase(false, true, false, ExpectedResult = true)]
+    public bool A_crash_that_is_no_regression_is_shrunk_only_while_the_search_has_time(bool isOld, bool failsAgain, bool hasTime)
     {
         var crash = Failure with { Observed = TrialFailure.FromCrash(new("n1", TimeNs: 0) { ExitCode = 2, Error = "panic: log gap" }) };
         var (triage, comparison, replays) = (new Triage([]) { HasBaseline = true }, new BaselineComparison(crash), Nothing);
@@ -78,7 +79,7 @@ internal sealed class BaselineComparisonTests
 
         for (comparison.PlanNext(replays, isDuplicate: false); !comparison.IsDone; comparison.PlanNext(replays, isDuplicate: false))
         {
-            var (fails, episodes) = (isOld || !comparison.IsOnBaseline, comparison.Begin());
+            var (fails, episodes) = (comparison.IsOnBaseline ? isOld : failsAgain, comparison.Begin());
             replays = replays.With(fails ? comparison.End([crash], last: null) : comparison.End([], new(episodes[^1], WhyNot: null)));
         }
 

@@ -175,6 +175,21 @@ internal sealed class SweepLedgerTests
     }
 
     [Test]
+    public void An_activity_that_has_no_fault_left_to_try_does_not_hold_up_the_tests_of_scale()
+    {
+        var search = new EpisodeSearch(Activity.Select(["recovery/killed", "uptime/idle"]), seed: 1) { HasTime = () => false };
+        var tested = new List<string>();
+
+        while (search.Next() is { Episodes: [var episode] } batch)
+        {
+            tested.Add(episode.Activity.Id);
+            search.Add(batch, [new(episode, WhyNot: null) { Steps = [new(StepId.End)] }], failed: null, isCutShort: false);
+        }
+
+        Assert.That(tested, Is.EqualTo(["recovery/killed", "uptime/idle"]));
+    }
+
+    [Test]
     public void A_blocker_is_reported_for_the_activity_whose_trial_hit_it()
     {
         var search = new FuzzSearch(Three, new EpisodeSearch(Activity.Select(["catch-up/behind", "catch-up/deposed"]), seed: 1));

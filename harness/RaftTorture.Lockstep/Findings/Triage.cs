@@ -78,9 +78,9 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
     }
 
     /// <summary>Returns the failure to replay next, or null. One that may be a duplicate waits until the earlier one is shrunk.</summary>
-    /// <param name="hasTime">Whether to shrink a crash that the baseline has too, which changes neither id nor verdict.</param>
+    /// <param name="hasTime">Whether to shrink a crash that is no regression, which changes neither id nor verdict.</param>
     public FailureShrinker? Next(bool hasTime = true) => Waiting
-        .Where(each => hasTime || each is not { IsNamedCrash: true, Comparison.Status: BaselineStatus.Open })
+        .Where(each => hasTime || each is not { IsNamedCrash: true, Comparison.Status: not BaselineStatus.Regression })
         .Where(each => KnownTriggersOf(each).Any(each.Contains) || each == Unfinished.First(other => MayBeSame(each, other)))
         .MinBy(finding => (!finding.IsRegression, DoubtAbout(finding) is not null));
 

@@ -48,8 +48,15 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     private int _episodes;
 
     /// <returns>Null if no test that the suite still owes fits.</returns>
-    public Episode? ChooseOfSuite(EpisodeSlot slot) =>
-        ChooseKnownBugTest(slot) ?? ChooseTestOfScale(slot) ?? ChooseActivity(tallies.Where(tally => tally.IsWaiting), slot);
+    /// <remarks>The tests of scale are long, so one runs beside the other activities unless starts are costly. The rest follow.</remarks>
+    public Episode? ChooseOfSuite(EpisodeSlot slot)
+    {
+        var runsBeside = !slot.HasCostlyStarts && slot.Running.Count > 0 && !slot.Running.Any(each => each.Activity.TestsScale);
+        return ChooseKnownBugTest(slot)
+            ?? (runsBeside ? ChooseTestOfScale(slot) : null)
+            ?? ChooseActivity(tallies.Where(tally => tally.IsWaiting), slot)
+            ?? ChooseTestOfScale(slot);
+    }
 
     /// <returns>Null if no episode fits.</returns>
     public Episode? Search(EpisodeSlot slot)
@@ -90,12 +97,8 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         }
     }
 
-    /// <summary>These tests are long, so one runs beside the other activities unless starts are costly. The rest follow.</summary>
     private Episode? ChooseTestOfScale(EpisodeSlot slot)
     {
-        var runsBeside = !slot.HasCostlyStarts && slot.Running.Count > 0 && !slot.Running.Any(each => each.Activity.TestsScale);
-        if (!runsBeside && tallies.Any(tally => tally is { IsWaiting: true, Activity.TestsScale: false }))
-            return null;
         var due = tallies.Where(tally => tally is { IsWaiting: true, Activity.TestsScale: true })
             .Where(tally => slot.Fits(tally.Activity) && slot.HasSize(tally.Activity.MinNodes)).MinBy(TurnsOfKind);
         return due?.WithRoles(due.CreateCounting());
