@@ -87,6 +87,21 @@ internal sealed class BaselineComparisonTests
         return triage.Next(hasTime) is not null;
     }
 
+    [TestCase(1407, false, ExpectedResult = 1072)]
+    [TestCase(3000, false, ExpectedResult = 1970)]
+    [TestCase(1340, true, ExpectedResult = 1970)]
+    public long A_baseline_keeps_its_own_calibration_only_if_it_has_other_timeouts_or_another_design(long election, bool hasPreVotes)
+    {
+        var tested = new SystemProfile { IsMeasured = true, HeartbeatNs = 336, ElectionNs = 1340, VoterWaitNs = 1072 };
+        var baseline = tested with { ElectionNs = election, HasPreVotes = hasPreVotes, VoterWaitNs = 1970 };
+
+        return baseline.ForComparisonWith(tested).VoterWaitNs;
+    }
+
+    [Test]
+    public void A_baseline_is_calibrated_before_it_shares_a_calibration() =>
+        Assert.That(new SystemProfile().ForComparisonWith(new() { IsMeasured = true }).IsMeasured, Is.False);
+
     [Test]
     public void A_failure_without_any_replay_is_unconfirmed() =>
         Assert.That(Nothing.Compare("any", Failure.Symptom).Status, Is.EqualTo(BaselineStatus.Unconfirmed));

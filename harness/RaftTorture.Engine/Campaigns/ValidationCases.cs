@@ -132,6 +132,7 @@ public sealed class ValidationCases(
         {
             Build = IdOf(each),
             Habits = each.IsOnBaseline ? _baselineProfile : _profile,
+            TestedProfile = each.IsOnBaseline ? _profile : null,
             Baseline = older is null ? null : plan.Baseline! with { Version = older },
             LogsFiles = each.IsSweep && build is { Build: not null, RunsFromImages: false },
             StopsUnlessExpected = stops && plan.Expected is { Findings.Count: > 0 } expected ? expected : null,

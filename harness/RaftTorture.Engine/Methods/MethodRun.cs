@@ -197,7 +197,7 @@ public sealed class MethodRun
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
         var (sweep, watch) = (Sweep.For(template), Stopwatch.StartNew());
         (sweep.Jobs, sweep.Case, sweep.Profile) = (_request.Jobs, Case, _request.Habits ?? new());
-        (sweep.Changed, sweep.ClusterEnded) = (Report, NoteFiles);
+        (sweep.Changed, sweep.ClusterEnded, sweep.TestedProfile) = (Report, NoteFiles, _request.TestedProfile);
         if (_request.Baseline is { } older)
         {
             sweep.Baseline = ResolvedPlan.Resolve(template.Plan with { System = older.Version }, PlanOrigin.File);
@@ -301,6 +301,9 @@ internal sealed record MethodRequest(CampaignCase Case, int? Jobs)
 {
     /// <summary>What an earlier sweep has learned of the system; null for nothing.</summary>
     public SystemProfile? Habits { get; init; }
+
+    /// <inheritdoc cref="Sweep.TestedProfile"/>
+    public SystemProfile? TestedProfile { get; init; }
 
     /// <summary>Whether it reports the files that its nodes read. Only the tracer of lockstep sees them.</summary>
     public bool LogsFiles { get; init; }

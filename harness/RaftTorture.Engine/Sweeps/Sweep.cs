@@ -84,6 +84,9 @@ public abstract class Sweep
     /// <summary>What is known about the system. If an earlier sweep has calibrated it, no trial has to wait for a calibration.</summary>
     internal SystemProfile Profile { get; set; } = new();
 
+    /// <summary>The profile of the tested build, if all trials run on the baseline; otherwise null.</summary>
+    internal SystemProfile? TestedProfile { get; set; }
+
     /// <summary>What the sweep has found and tested so far. Paths are relative to its directory.</summary>
     internal CaseResult Result
     {
@@ -300,7 +303,8 @@ public abstract class Sweep
 
     private async Task RunAsync(SweepTrial trial, Func<string?> whyStopped, CancellationToken stop)
     {
-        var (known, stepped) = (trial.IsOnBaseline ? _baselineProfile : Profile, (SteppedTrial?)null);
+        var known = trial.IsOnBaseline ? _baselineProfile.ForComparisonWith(Profile) : Profile.ForComparisonWith(TestedProfile);
+        SteppedTrial? stepped = null;
         var run = Template with
         {
             Plan = trial.IsOnBaseline ? trial.Plan with { System = Baseline!.Plan.System } : trial.Plan,

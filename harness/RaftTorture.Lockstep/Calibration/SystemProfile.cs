@@ -271,6 +271,23 @@ internal sealed record SystemProfile
         Stalls = Stalls.Union(after.Stalls),
     };
 
+    /// <summary>Returns the profile with which a baseline that has this one is compared with the tested build.</summary>
+    /// <remarks>
+    /// Two calibrations of one program differ, and that can hide a bug in every replay. So similar builds share the tested one's.
+    /// </remarks>
+    public SystemProfile ForComparisonWith(SystemProfile? tested)
+    {
+        if (!IsMeasured || tested is not { IsMeasured: true })
+            return this;
+        var isAsFast = IsNear(ElectionNs, tested.ElectionNs) && IsNear(HeartbeatNs, tested.HeartbeatNs);
+        return isAsFast && DesignOf(this) == DesignOf(tested) ? tested : this;
+
+        static bool IsNear(long one, long other) => Math.Max(one, other) <= 1.5 * Math.Min(one, other);
+
+        static (bool, bool, bool, bool) DesignOf(SystemProfile each) =>
+            (each.HasTerms, each.HasPreVotes, each.StepDownNs is null, each.IsNeverWhole);
+    }
+
     /// <summary>Returns the profile with which a later sweep of the same system starts. Whatever failed is tested again.</summary>
     /// <remarks>Rules and episodes write values of different sizes, so only the absence of snapshots holds for both.</remarks>
     public SystemProfile ForNextSweep() => IsNeverWhole ? new() : this with
