@@ -22,6 +22,13 @@ internal static class ProcessTree
     public static IEnumerable<string> OpenPathsOf(int pid) =>
         KernelFiles.ListDescriptors(pid).Where(open => open.Number > 2).Select(open => open.Target).Where(Path.IsPathRooted);
 
+    /// <summary>The files that a process can write through a mapping, as it sees them. Empty if it is gone.</summary>
+    public static IEnumerable<string> MappedPathsOf(int pid) =>
+        from line in KernelFiles.ReadLines($"/proc/{pid}/maps")
+        let fields = line.Split(' ', 6, StringSplitOptions.RemoveEmptyEntries)
+        where fields is [_, "rw-s", _, _, _, _]
+        select fields[5].TrimStart();
+
     /// <summary>Whether the process is the first of a PID namespace below ours, as that of a container is.</summary>
     public static bool IsContainerInit(int pid) => OperatingSystem.IsLinux()
         && KernelFiles.ReadLines($"/proc/{pid}/status").Any(line => line.Split('\t') is ["NSpid:", _, .., "1"]);

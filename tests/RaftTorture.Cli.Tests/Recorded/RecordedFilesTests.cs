@@ -1,10 +1,13 @@
+using System.Net;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using RaftTorture.Campaigns;
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Results;
 using RaftTorture.Cli.Campaigns;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Reporting.Campaigns;
+using RaftTorture.Reporting.Exports;
 using RaftTorture.Running.Files;
 
 namespace RaftTorture.Cli.Tests.Recorded;
@@ -46,6 +49,22 @@ public sealed class RecordedFilesTests
 
         Assert.That(answer.ExitCode, Is.EqualTo(exitCode), answer.Output + answer.Error);
         Assert.That(answer.Output, Does.Contain(words));
+    }
+
+    /// <remarks>These two are from 661515ea.</remarks>
+    [TestCase("rules", "one-vote", 2)]
+    [TestCase("fuzz", "wrong-data-after-power-cut", 1)]
+    public async Task The_stored_results_of_rules_and_fuzz_are_reported(string method, string finding, int testCases)
+    {
+        var answer = await Invocation.OfAsync(["report", In($"small/{method}")]);
+
+        var run = RunDirectory.Load(In($"small/{method}"));
+        var (cases, page) = (RunTestCases.Of(run), File.ReadAllText(In($"small/{method}/report.html")));
+        var timeline = run.Verdict.Parts.Single(part => part.Checker == finding).Facts
+            .Where(fact => fact.Key.StartsWith("story ", StringComparison.Ordinal));
+        Assert.That((answer.ExitCode, cases.Count), Is.EqualTo((ExitCode.Valid, testCases)), answer.Error);
+        Assert.That(cases.Where(each => each.Validity == Validity.Invalid).Select(each => each.Name), Is.EqualTo([finding]));
+        Assert.That(timeline.Select(fact => WebUtility.HtmlDecode(page).Contains(fact.Value)), Is.Not.Empty.And.All.True);
     }
 
     [Test]

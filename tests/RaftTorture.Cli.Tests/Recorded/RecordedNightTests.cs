@@ -5,10 +5,10 @@ using RaftTorture.Reporting.Campaigns;
 
 namespace RaftTorture.Cli.Tests.Recorded;
 
-/// <summary>Validations of a tiny-raft that votes twice, as two earlier versions recorded them. Their answers must not change.</summary>
+/// <summary>Validations of a tiny-raft that votes twice, as three earlier versions recorded them. Their answers must not change.</summary>
 public sealed class RecordedNightTests
 {
-    private static readonly string[] Versions = ["24adafa0", "7c554584"];
+    private static readonly string[] Versions = ["661515ea", "24adafa0", "7c554584"];
 
     private static IEnumerable<string> Nights => Versions.SelectMany(version => Directory.GetDirectories(PathOf(version)))
         .Where(CampaignDirectory.Exists).Select(path => Path.GetRelativePath(PathOf(""), path)).Order();

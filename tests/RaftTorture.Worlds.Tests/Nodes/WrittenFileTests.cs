@@ -1,3 +1,4 @@
+using System.IO.MemoryMappedFiles;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Scenarios.Faults;
@@ -41,6 +42,23 @@ public sealed class WrittenFileTests
         var found = await FindAsync();
 
         Assert.That(found.Elsewhere.Where(path => path.Contains(_folder.Name)), Is.EqualTo([$"{_folder}/wal"]));
+    }
+
+    [TestCase("state dir", MemoryMappedFileAccess.ReadWrite, ExpectedResult = true)]
+    [TestCase("state dir", MemoryMappedFileAccess.Read, ExpectedResult = false)]
+    [TestCase("hsperfdata_root", MemoryMappedFileAccess.ReadWrite, ExpectedResult = false)]
+    [TestCase("data", MemoryMappedFileAccess.ReadWrite, ExpectedResult = false)]
+    public async Task<bool> A_closed_file_outside_the_data_directory_is_named_if_it_is_mapped_for_writing(
+        string folder, MemoryMappedFileAccess access)
+    {
+        var path = $"{_folder.CreateSubdirectory(folder)}/vote";
+        File.WriteAllBytes(path, new byte[16]);
+        using var file = MemoryMappedFile.CreateFromFile(path);
+        using var view = file.CreateViewAccessor(0, 16, access);
+        file.Dispose();
+        File.SetLastWriteTimeUtc(path, DateTime.UtcNow.AddHours(-2));
+
+        return (await FindAsync()).Elsewhere.Contains(path);
     }
 
     private async Task<WrittenFiles> FindAsync()
