@@ -87,15 +87,15 @@ internal sealed class BaselineComparisonTests
         return triage.Next(hasTime) is not null;
     }
 
-    [TestCase(1407, false, ExpectedResult = 1072)]
-    [TestCase(3000, false, ExpectedResult = 1970)]
-    [TestCase(1340, true, ExpectedResult = 1970)]
-    public long A_baseline_keeps_its_own_calibration_only_if_it_has_other_timeouts_or_another_design(long election, bool hasPreVotes)
+    [TestCase(1407, 1340, 1072)]
+    [TestCase(3000, 3000, 1970)]
+    public void A_baseline_with_similar_timeouts_gets_the_times_of_the_tested_build_and_keeps_its_behaviours(
+        long measured, long election, long voterWait)
     {
-        var tested = new SystemProfile { IsMeasured = true, HeartbeatNs = 336, ElectionNs = 1340, VoterWaitNs = 1072 };
-        var baseline = tested with { ElectionNs = election, HasPreVotes = hasPreVotes, VoterWaitNs = 1970 };
+        var tested = new SystemProfile { IsMeasured = true, HeartbeatNs = 336, ElectionNs = 1340, VoterWaitNs = 1072, HasDigests = true };
+        var baseline = tested with { ElectionNs = measured, VoterWaitNs = 1970, HasDigests = false, HasPreVotes = true };
 
-        return baseline.ForComparisonWith(tested).VoterWaitNs;
+        Assert.That(baseline.ForComparisonWith(tested), Is.EqualTo(baseline with { ElectionNs = election, VoterWaitNs = voterWait }));
     }
 
     [Test]

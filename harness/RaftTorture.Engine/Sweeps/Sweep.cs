@@ -131,8 +131,7 @@ public abstract class Sweep
     private protected bool IsCutShort { get; private set; } = true;
 
     /// <summary>The missing prerequisites that this sweep has detected. Each would let more be tested.</summary>
-    private protected IEnumerable<Prerequisite> Lacks =>
-        _abilities is null ? [] : MissingPrerequisites.Find(_abilities, Profile, Plan, System);
+    private IEnumerable<Prerequisite> Lacks => _abilities is null ? [] : MissingPrerequisites.Find(_abilities, Profile, Plan, System);
 
     private protected Audience Audience => field ??= SystemCatalog.AudienceOf(System);
 

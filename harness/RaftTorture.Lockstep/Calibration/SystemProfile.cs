@@ -273,19 +273,26 @@ internal sealed record SystemProfile
 
     /// <summary>Returns the profile with which a baseline that has this one is compared with the tested build.</summary>
     /// <remarks>
-    /// Two calibrations of one program differ, and that can hide a bug in every replay. So similar builds share the tested one's.
+    /// Two calibrations of one program measure different times, and that can hide a bug in every replay. So builds with similar timeouts
+    /// share the tested one's. Each keeps its behaviours, because checks hold a cluster to those.
     /// </remarks>
     public SystemProfile ForComparisonWith(SystemProfile? tested)
     {
         if (!IsMeasured || tested is not { IsMeasured: true })
             return this;
-        var isAsFast = IsNear(ElectionNs, tested.ElectionNs) && IsNear(HeartbeatNs, tested.HeartbeatNs);
-        return isAsFast && DesignOf(this) == DesignOf(tested) ? tested : this;
+        if (!IsNear(ElectionNs, tested.ElectionNs) || !IsNear(HeartbeatNs, tested.HeartbeatNs))
+            return this;
+        return this with
+        {
+            HeartbeatNs = tested.HeartbeatNs,
+            ElectionNs = tested.ElectionNs,
+            TickNs = tested.TickNs,
+            ReconnectNs = IsNear(ReconnectNs, tested.ReconnectNs) ? tested.ReconnectNs : ReconnectNs,
+            StepDownNs = StepDownNs is null ? null : tested.StepDownNs ?? StepDownNs,
+            VoterWaitNs = tested.VoterWaitNs,
+        };
 
         static bool IsNear(long one, long other) => Math.Max(one, other) <= 1.5 * Math.Min(one, other);
-
-        static (bool, bool, bool, bool) DesignOf(SystemProfile each) =>
-            (each.HasTerms, each.HasPreVotes, each.StepDownNs is null, each.IsNeverWhole);
     }
 
     /// <summary>Returns the profile with which a later sweep of the same system starts. Whatever failed is tested again.</summary>
