@@ -87,6 +87,28 @@ internal sealed class BaselineComparisonTests
         return triage.Next(hasTime) is not null;
     }
 
+    [TestCase(2, false, ExpectedResult = true)]
+    [TestCase(5, false, ExpectedResult = false)]
+    [TestCase(5, true, ExpectedResult = true)]
+    public bool After_the_search_an_open_bug_with_a_long_test_is_shrunk_only_for_a_possible_duplicate(int episodes, bool hasDuplicate)
+    {
+        var failure = Failure with { Episodes = [.. Enumerable.Repeat(Failure.Episodes[0], episodes)] };
+        var (triage, comparison) = (new Triage([]) { HasBaseline = true }, new BaselineComparison(failure));
+        var finding = triage.Add(failure, comparison: comparison);
+        comparison.PlanNext(Nothing, isDuplicate: false);
+        comparison.Begin();
+        comparison.PlanNext(Nothing.With(comparison.End([Failure], last: null)), isDuplicate: false);
+        triage.Update();
+        finding.BeginAttempt();
+        finding.EndAttempt(failure, last: null);
+
+        if (hasDuplicate)
+            triage.Add(Failure, comparison: new(Failure));
+        triage.Update();
+
+        return triage.Next(hasTime: false) == finding;
+    }
+
     [TestCase(1407, 1340, 1072)]
     [TestCase(3000, 3000, 1970)]
     public void A_baseline_with_similar_timeouts_gets_the_times_of_the_tested_build_and_keeps_its_behaviours(

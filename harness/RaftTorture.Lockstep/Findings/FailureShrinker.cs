@@ -84,6 +84,9 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
     /// <summary>The episodes to replay. If the failure never reproduced, that is only the episode in which it occurred.</summary>
     public ImmutableArray<Episode> Reproducer => IsReproduced ? Failure.Episodes : Failure.Episodes[^1..];
 
+    /// <summary>Whether each attempt runs many episodes.</summary>
+    public bool HasLongTest => Reproducer.Length > FewEpisodes;
+
     public int Attempts => _attempts.Values.Sum(each => each.Runs);
 
     /// <summary>How often the <see cref="Reproducer"/> was run on a new cluster, and how often it failed in the same way.</summary>

@@ -78,9 +78,9 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
     }
 
     /// <summary>Returns the failure to replay next, or null. One that may be a duplicate waits until the earlier one is shrunk.</summary>
-    /// <param name="hasTime">Whether to shrink a crash that is no regression, which changes neither id nor verdict.</param>
+    /// <param name="hasTime">Whether the search has time for those that <see cref="MayStayUnshrunk"/>.</param>
     public FailureShrinker? Next(bool hasTime = true) => Waiting
-        .Where(each => hasTime || each is not { IsNamedCrash: true, Comparison.Status: not BaselineStatus.Regression })
+        .Where(each => hasTime || !MayStayUnshrunk(each))
         .Where(each => KnownTriggersOf(each).Any(each.Contains) || each == Unfinished.First(other => MayBeSame(each, other)))
         .MinBy(finding => (!finding.IsRegression, DoubtAbout(finding) is not null));
 
@@ -107,6 +107,18 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
             return Triggers.IdOf(finding.Symptom, known);
         var earliest = Unfinished.First(other => MayBeSame(finding, other) && !KnownTriggersOf(other).Any(other.Contains));
         return earliest == finding ? null : IdOf(earliest);
+    }
+
+    /// <summary>
+    /// Whether shrinking cannot change the verdict, and is not worth a longer night: for a crash that is no regression, and for an open bug
+    /// with a long test, unless a possible duplicate waits for its trigger.
+    /// </summary>
+    private bool MayStayUnshrunk(FailureShrinker finding)
+    {
+        if (finding.IsNamedCrash)
+            return finding.Comparison is { Status: not BaselineStatus.Regression };
+        var alike = Unfinished.Where(other => MayBeSame(finding, other));
+        return finding.HasLongTest && alike.All(each => each.Comparison is { Status: BaselineStatus.Open });
     }
 
     /// <summary>A regression is never a duplicate of a bug that the baseline has, nor the other way round.</summary>
