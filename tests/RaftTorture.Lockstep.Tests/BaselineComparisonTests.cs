@@ -46,6 +46,28 @@ internal sealed class BaselineComparisonTests
         Assert.That((comparison.Status, runs.Sum()), Is.EqualTo((status, trials)));
     }
 
+    /// <remarks>The baseline repeats its results at the original step, and always passes at another one.</remarks>
+    [TestCase("nF", BaselineStatus.Open, 1)]
+    [TestCase("pn", BaselineStatus.Regression, 0)]
+    [TestCase("n", BaselineStatus.Regression, 6)]
+    public void A_fault_is_moved_only_while_the_baseline_has_never_had_its_step(string baseline, BaselineStatus status, int movedTrials)
+    {
+        var failure = Failure with { Episodes = [Episode.Parse("catch-up/behind: lost at message 2")] };
+        var (comparison, replays, runs, moved) = (new BaselineComparison(failure), Nothing, 0, 0);
+
+        for (comparison.PlanNext(replays, isDuplicate: false); !comparison.IsDone; comparison.PlanNext(replays, isDuplicate: false))
+        {
+            var episode = comparison.Begin()[^1];
+            var isMoved = episode.Faults[0].Step.Number != 2;
+            var result = !comparison.IsOnBaseline ? 'F' : isMoved ? 'p' : baseline[runs++ % baseline.Length];
+            var last = new EpisodeOutcome(episode, result == 'n' ? "no step" : null) { Steps = [new(new(StepKind.Message, 1))] };
+            replays = replays.With(result == 'F' ? comparison.End([failure], last: null) : comparison.End([], last));
+            moved += isMoved ? 1 : 0;
+        }
+
+        Assert.That((comparison.Status, moved), Is.EqualTo((status, movedTrials)));
+    }
+
     [Test]
     public void The_files_of_an_open_bug_are_kept_until_its_duplicate_is_compared()
     {

@@ -12,6 +12,9 @@ internal sealed class BaselineComparison
     private ImmutableArray<Episode> _onBaseline, _running;
     private string? _build;
 
+    /// <summary>Whether the faults of the test have taken effect on the baseline at their own steps.</summary>
+    private bool _hasSameSteps;
+
     public BaselineComparison(Reproducer test) => (Test, _onBaseline) = (test, test.ParseEpisodes());
 
     /// <summary>Compares a failure of the search, whose cluster may have run many episodes before it.</summary>
@@ -31,6 +34,8 @@ internal sealed class BaselineComparison
     public bool IsOnBaseline { get; private set; }
 
     private bool IsReproducing => !IsOnBaseline && _reproduction is { IsReproduced: false, IsDone: false };
+
+    private bool HasRunOwnTest => _running.Select(each => $"{each}").SequenceEqual(Test.Episodes);
 
     /// <summary>Chooses the build of the next trial, or marks the comparison as done if it needs none.</summary>
     /// <param name="isDuplicate">Whether the same bug is compared in another test.</param>
@@ -69,21 +74,32 @@ internal sealed class BaselineComparison
             _reproduction!.EndAttempt(same, last);
 
         // A run of other episodes was chosen because it fails, so it is no fair sample. It only replaces the test.
-        if (!IsOnBaseline && !_running.Select(each => $"{each}").SequenceEqual(Test.Episodes))
+        if (!IsOnBaseline && !HasRunOwnTest)
         {
             if (same is not null)
-                (Test, _onBaseline) = (same.ToReproducer(same.Episodes), same.Episodes);
+                (Test, _onBaseline, _hasSameSteps) = (same.ToReproducer(same.Episodes), same.Episodes, false);
             return [];
         }
 
-        // The baseline may have other messages and fsyncs, so the same fault has another step number there.
-        if (IsOnBaseline && last is { WhyNot: not null } && _onBaseline[^1].AtNearest(last.Steps) is { } moved)
-            _onBaseline = [.. _onBaseline[..^1], moved];
+        if (IsOnBaseline)
+            AimAtBaseline(last);
         var failed = (same is null ? failures : [same]).Select(each => new TrialOutcome.Failed(each.Symptom, each.Observed.Harm));
         var whyNoPass = last is null ? "its cluster did not work" : last.WhyNot;
         var results = failures.Count > 0
             ? TestResult.OfReplays(Test, passes: 0, failed, whyNoPass: null)
             : TestResult.OfReplays(Test, passes: whyNoPass is null ? 1 : 0, failures: [], whyNoPass);
         return [.. results.Select(result => result with { Build = _build })];
+    }
+
+    /// <summary>Moves a fault that was not triggered to the nearest step, because the baseline may have other steps.</summary>
+    /// <remarks>
+    /// Steps also vary by chance, and a pass at another step would make an old bug look new. So a move lasts for one trial, and none
+    /// follows once the original step has occurred.
+    /// </remarks>
+    private void AimAtBaseline(EpisodeOutcome? last)
+    {
+        _hasSameSteps |= HasRunOwnTest && last is { WhyNot: null };
+        var moved = !_hasSameSteps && last is { WhyNot: not null } ? _onBaseline[^1].AtNearest(last.Steps) : null;
+        _onBaseline = moved is null ? Test.ParseEpisodes() : [.. _onBaseline[..^1], moved];
     }
 }
