@@ -8,6 +8,7 @@ using RaftTorture.Systems.Reference;
 using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Local;
+using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Tests;
 
@@ -97,6 +98,25 @@ public sealed class ReferenceClusterTests
         Assert.That(await InvokeAsync(world, Functions.Read, Value.Absent), Is.EqualTo(new Completion.Ok(Value.Of(2))));
 
         Link[] Both(string other) => [new(leader.Node, other), new(other, leader.Node)];
+    }
+
+    [Test, Platform("Linux")]
+    public async Task A_node_outlives_the_thread_that_asked_for_its_start()
+    {
+        await using var world = await World.StartAsync(options => Real(options) with { Nodes = 1 });
+        var node = world.Cluster.Node("n1");
+        await ApplyAsync(world, new Fault.Kill(["n1"]));
+
+        var thread = await Task.Factory.StartNew(Start, TaskCreationOptions.LongRunning);
+        await Eventually.IsTrue(() => !Directory.Exists($"/proc/{thread}"), "the thread has ended");
+
+        Assert.That(await node.IsHealthyAsync(CancellationToken.None), Is.True);
+
+        string? Start()
+        {
+            world.Cluster.StartAsync(node, StartHow.Again, CancellationToken.None).GetAwaiter().GetResult();
+            return new FileInfo("/proc/thread-self").LinkTarget;
+        }
     }
 
     [Test]

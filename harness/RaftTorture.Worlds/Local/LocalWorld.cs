@@ -121,7 +121,9 @@ internal sealed class LocalWorld(ClusterSetup setup) : IWorld
         var watched = SeccompLaunch.Of(setup);
         string[] command = [.. launch.InstalledProgram, .. launch.Arguments];
         var environment = launch.Environment.SetItem(MarkVariable, _mark);
-        var process = ProcessLauncher.Start(node.Node, watched?.Command(command) ?? command, environment, launch.Directory, IsOfOthers);
+
+        // A reference node ties itself to the thread that starts it, so it too needs the thread that .NET keeps for tied processes.
+        var process = ProcessLauncher.Start(node.Node, watched?.Command(command) ?? command, environment, launch.Directory, isTied: true);
         if (launch.HasEmptyInput)
             process.StandardInput.Close();
         var started = new NodeProcess(process, log, node.DataDirectory);
