@@ -69,9 +69,9 @@ public class CampaignTests
         File.WriteAllText(In("plan.yaml"), "name: night\nseeds: 2\nsystems: [reference]\ncontrols: [E01]");
         var valid = await Invocation.OfAsync("campaign", In("plan.yaml"), "--store", In("store"));
         var nights = new List<string>();
-        foreach (var first in (int[])[1, 6, 4, 1])
+        foreach (var first in (int[])[1, 6, 2, 1])
         {
-            // Seeds 1 and 6 find this mutant. Seed 4 does not, which says nothing about the seed that failed.
+            // Seeds 1 and 6 find this mutant. Seed 2 does not, which says nothing about the seed that failed.
             File.WriteAllText(In("plan.yaml"), $"name: mutant\nseeds: 1\nfirst-seed: {first}\nsystems: [C01]");
             nights.Add((await Invocation.OfAsync("campaign", In("plan.yaml"), "--store", In("store"))).Output);
         }

@@ -53,6 +53,8 @@ internal static class FakeNode
 
         if (!args.Contains(IgnoresParent))
             WatchParent();
+        else if (OperatingSystem.IsLinux())
+            _ = ProcessControl(ParentDeathSignal, 0, 0, 0, 0); // Undoes the harness's tie, as a change of the user does.
         Console.WriteLine($"fake node {ValueOf(args, Id)} runs with {string.Join(' ', args)}");
         if (File.Exists(Path.Combine(ValueOf(args, "--data"), Cheese)))
         {
