@@ -33,6 +33,16 @@ internal sealed class EpisodeTableTests
     public void No_single_fault_and_no_fault_sequence_fails_on_a_correct_design(string habit) => AssertNoFailure(habit, episodes: 2000);
 
     [Test]
+    public void A_node_that_exits_with_a_term_that_it_could_not_persist_does_not_hide_the_leader()
+    {
+        var system = CorrectForEpisodes.Single(each => each.Name == "impatient clients") with { HasOperator = true };
+
+        var (verdict, _, _) = RunEpisodes(system, "transfer/equal clients=2: disk-error at disk 3");
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+    }
+
+    [Test]
     public void A_cluster_may_remove_an_unreachable_node_before_the_operator_asks_for_it()
     {
         var system = CorrectForEpisodes.Single(each => each.Name == "a silent voter is removed") with { HasOperator = true };

@@ -21,10 +21,13 @@ internal sealed class DiskErrorCheck(Conductor c) : IClusterCheck
             Array.FindAll(connected, node => node is { HasDiskFailed: false, IsBeingReplaced: false } && !c.Disks.IsStalled(node));
         if (healthy.Length <= c.All.Length / 2 || c.Links.HasAny)
             return; // Other faults of this test have left no healthy majority.
+
+        // A node may exit with a later term that it could not persist. That must not hide the leader of the others.
+        var running = Array.FindAll(connected, node => !c.Processes.HasExited(node));
         try
         {
-            if (c.TryAwaitWrite(connected) is { } leader)
-                c.AddToTimeline($"Time passes for {Member.Names(connected)}, and {leader} acknowledges a write.");
+            if (c.TryAwaitWrite(running) is { } leader)
+                c.AddToTimeline($"Time passes for {Member.Names(running)}, and {leader} acknowledges a write.");
         }
         catch (FindingException stall) when (stall.IsUnavailability)
         {
