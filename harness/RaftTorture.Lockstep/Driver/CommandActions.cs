@@ -1,3 +1,4 @@
+using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
@@ -60,12 +61,13 @@ internal static class CommandActions
     public static bool HasTransferred(Conductor c, Member leader, Member successor) =>
         successor.Leads || (!c.Abilities.ChecksSuccessor && c.Others(leader).Any(node => node.Leads));
 
-    /// <summary>Whether a node has taken the snapshot that a command requested.</summary>
+    /// <summary>Whether a node has taken the snapshot that a command requested. A large one may outlast the client's timeout.</summary>
     /// <param name="before">The index of its snapshot before the command.</param>
     public static bool HasSnapshot(Member node, Request? command, long? before)
     {
-        node.IsStatusStale |= command is { IsOk: true } && node.LastStatus.Snapshot <= before;
-        return command is { IsOk: true } && !(node.Snapshot <= before);
+        var (isOk, hasTimedOut) = (command is { IsOk: true }, command?.Completion is Completion.Unknown);
+        node.IsStatusStale |= (isOk || hasTimedOut) && node.LastStatus.Snapshot <= before;
+        return isOk ? !(node.Snapshot <= before) : hasTimedOut && node.Snapshot > before;
     }
 
     /// <summary>Whether the snapshot command had no effect even without faults, and no node reports a snapshot.</summary>
