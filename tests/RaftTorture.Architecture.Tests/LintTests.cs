@@ -52,5 +52,16 @@ public sealed class LintTests : ScriptFixture
         Assert.That(Lint(), Is.EqualTo((0, "2 files linted, 0 with problems\n")));
     }
 
+    [Test]
+    public void The_linter_rejects_a_long_line_of_CSharp()
+    {
+        Write("A.cs", $"// {LongText}\n");
+
+        var (exitCode, output) = Lint();
+
+        Assert.That(exitCode, Is.EqualTo(1), output);
+        Assert.That(output, Does.Contain("A.cs:1: a new or changed line must fit 140 columns"));
+    }
+
     private (int ExitCode, string Output) Lint() => Run("bash", Path.Combine(Repository.Root.FullName, ".ci/lint"));
 }
