@@ -109,9 +109,14 @@ internal sealed class Runner : IDisposable
         var stops = plan.StopAtViolation && OperationTest.Find(plan.Operation) is not { DisplacesNode: true };
         await using var watch = stops ? new ViolationWatch(plan, workload, allowsStaleReads) : null;
         await using var recorder = new HistoryRecorder(journal.Directory.History, journal.Clock, watch is null ? null : watch.Recorded);
-        await using var history = new HistorySoFar(plan, cluster, workload, recorder, allowsStaleReads);
+        var history = new HistorySoFar(plan, workload, recorder, allowsStaleReads);
+        await using var passes = new ReadPasses(plan, cluster, recorder, history);
         var generators = new Lazy<ScheduleRun>(() => schedule.Start(workload, TraitsOf(plan, cluster, journal.Directory)));
-        using var runner = new Runner(plan, cluster, recorder, history, journal, watch, generators) { Lateness = lateness };
+        using var runner = new Runner(plan, cluster, recorder, history, journal, watch, generators)
+        {
+            Lateness = lateness,
+            Passes = passes,
+        };
         await using var grace = interrupt.Register(() => runner._giveUp.CancelAfter(RestartGrace));
         var liveness = await runner.PlayAsync(workload, interrupt);
         journal.Retract(runner._stopped.Contradictions);
@@ -145,6 +150,8 @@ internal sealed class Runner : IDisposable
     }
 
     public required LatenessWatch Lateness { private get; init; }
+
+    public required ReadPasses Passes { private get; init; }
 
     private bool SkipsFinalChecks => OperationVerdict.SkipsFinalChecks(_schedule.Value.ScriptResult());
 
@@ -366,7 +373,7 @@ internal sealed class Runner : IDisposable
     /// <param name="isHealthy">Whether the cluster has recovered. Only then must stale reads become fresh.</param>
     private async Task ReadAllAsync(Interpreter interpreter, Workload workload, bool isHealthy, CancellationToken interrupt)
     {
-        foreach (var waitNs in isHealthy ? _history.Passes(node: null) : [0])
+        foreach (var waitNs in isHealthy ? Passes.WaitsNs(node: null) : [0])
         {
             await DelayAsync(waitNs / 1e9, interrupt);
             var wait = new StallWait();
@@ -405,7 +412,7 @@ internal sealed class Runner : IDisposable
         _replicas = new ReplicaCheck(_cluster, workload, exam, RunAsync, _livenessLimit, _initialDigests)
         {
             Witnesses = _journal.Directory.ReadChecks()?.Witnesses ?? [],
-            Passes = _history.Passes,
+            Passes = Passes.WaitsNs,
         };
         await _replicas.ExamineAsync("at the end", keys, interrupt);
         if (_watch is not null && _replicas.Verdict is { Validity: Validity.Invalid } difference)

@@ -63,7 +63,7 @@ internal sealed class ReplicaCheck(
     /// <summary>The nodes that store no state, according to the target file.</summary>
     public IReadOnlyList<string> Witnesses { get; init; } = [];
 
-    /// <inheritdoc cref="HistorySoFar.Passes"/>
+    /// <inheritdoc cref="ReadPasses.WaitsNs"/>
     public Func<string?, IEnumerable<long>>? Passes { get; init; }
 
     /// <summary>The nodes that must have the state. A node whose files were damaged may be down, and its state may be wrong.</summary>
