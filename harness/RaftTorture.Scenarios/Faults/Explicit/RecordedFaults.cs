@@ -25,7 +25,7 @@ public sealed class RecordedFaults
         Faults = [.. _receipts.Where(receipt => !receipt.IsHeal).Select(receipt => new RecordedFault(
             receipt.Step is null
                 ? throw new PlanException("an earlier version made this run and did not record enough about its faults: run it again")
-                : FaultText.Abbreviate(((ScenarioStep.Inject)ScenarioStep.Parse(receipt.Step)).Fault, nodes),
+                : FaultTarget.Abbreviate(((ScenarioStep.Inject)ScenarioStep.Parse(receipt.Step)).Fault, nodes),
             receipt,
             HealOf(receipt)))];
     }
@@ -35,7 +35,7 @@ public sealed class RecordedFaults
         new(fault.Kind, fault.F, fault.Description, fault.IsHeal, confirmed, evidence, startNs, endNs)
         {
             HealedBy = fault.Heal?.Description,
-            Nodes = FaultText.NodesOf(fault),
+            Nodes = FaultTarget.NodesOf(fault),
             Links = (fault as Fault.Partition)?.Cut ?? [],
             Shape = (fault as Fault.Partition)?.Shape,
         };
@@ -147,7 +147,7 @@ public sealed class RecordedFaults
 
             return [.. steps.Select(step => step switch
             {
-                ScenarioStep.Inject inject => new ScenarioStep.Inject(FaultText.MapNodes(inject.Fault, word => [Renamed(word)])),
+                ScenarioStep.Inject inject => new ScenarioStep.Inject(FaultTarget.MapNodes(inject.Fault, word => [Renamed(word)])),
                 ScenarioStep.Heal heal => heal with { Nodes = [.. heal.Nodes.Select(Renamed)] },
                 _ => step,
             })];
@@ -162,7 +162,7 @@ public sealed class RecordedFaults
             if (leaders.IsEmpty)
                 return fault.Fault;
             var leader = leaders.LastOrDefault(each => each.TimeNs <= fault.Receipt.StartNs);
-            foreach (var node in FaultText.NodesOf(fault.Fault).Where(node => !Roles.IsRole(node)))
+            foreach (var node in FaultTarget.NodesOf(fault.Fault).Where(node => !Roles.IsRole(node)))
             {
                 var isKnown = _roles.TryGetValue(node, out var known);
                 if (node == leader?.Node && !(known.Term == leader && struck.Contains(known.Role)))
@@ -171,7 +171,7 @@ public sealed class RecordedFaults
                     _roles[node] = ($"{Roles.Follower}{++_count}", null);
             }
 
-            return FaultText.MapNodes(fault.Fault, node => [_roles.TryGetValue(node, out var known) ? known.Role : node]);
+            return FaultTarget.MapNodes(fault.Fault, node => [_roles.TryGetValue(node, out var known) ? known.Role : node]);
         }
     }
 }

@@ -23,7 +23,7 @@ public closed record ScenarioStep
     };
 
     /// <summary>The nodes and roles that it names.</summary>
-    public ImmutableArray<string> Named => this is Inject inject ? FaultText.NodesOf(inject.Fault) : (this as Heal)?.Nodes ?? [];
+    public ImmutableArray<string> Named => this is Inject inject ? FaultTarget.NodesOf(inject.Fault) : (this as Heal)?.Nodes ?? [];
 
     /// <exception cref="PlanException">A step is malformed. The message has the wrong part and the valid values.</exception>
     public static ImmutableArray<ScenarioStep> Of(Plan plan) => [.. plan.Scenario.Select(Parse)];
@@ -156,7 +156,7 @@ public static class ScenarioSentence
     private static string Describe(Fault fault, Func<string, string> name)
     {
         var words = FaultText.NodeWords(fault);
-        var names = FaultText.NodesOf(fault).ToDictionary(word => word, name);
+        var names = FaultTarget.NodesOf(fault).ToDictionary(word => word, name);
         var areNodes = !words.IsEmpty && words.All(names.ContainsKey);
         var nodes = words switch
         {

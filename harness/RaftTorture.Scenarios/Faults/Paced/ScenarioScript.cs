@@ -50,12 +50,12 @@ internal sealed class ScenarioScript(Scene scene, SeededRandom random)
         if (needsLeader && scene.ReportsLeader && scene.Spare >= 0)
             yield return new Move.Wait(() => scene.View is { Leader: not null, IsLeaderless: false }, LimitNs);
         var named = ChooseNodes(step.Named, index);
-        var fault = FaultText.MapNodes(step.Fault, word => named[word]);
+        var fault = FaultTarget.MapNodes(step.Fault, word => named[word]);
 
         // As in random schedules, a node that is stopped cannot be stopped again: neither fault could be confirmed.
         if (!fault.Holds.IsEmpty)
-            fault = FaultText.MapNodes(fault, node => scene.View.InForce.Any(other => other.Holds.Contains(node)) ? [] : [node]);
-        if ((!step.Named.IsEmpty && FaultText.NodesOf(fault).IsEmpty) || WouldDestroyData(fault))
+            fault = FaultTarget.MapNodes(fault, node => scene.View.InForce.Any(other => other.Holds.Contains(node)) ? [] : [node]);
+        if ((!step.Named.IsEmpty && FaultTarget.NodesOf(fault).IsEmpty) || WouldDestroyData(fault))
             yield break;
         _elections = scene.View.Observations.Elections;
         _applied.Add((step, fault));
@@ -79,7 +79,7 @@ internal sealed class ScenarioScript(Scene scene, SeededRandom random)
 
     /// <summary>No Raft survives damage to the data of a majority, so a run must not blame it for that.</summary>
     private bool WouldDestroyData(Fault fault) => fault is Fault.Corrupt or Fault.Replace
-        && FaultText.NodesOf(fault).Except(scene.View.Damaged).Count() > CorruptionFaultGenerator.MaxAdditional(_nodes, scene.View);
+        && FaultTarget.NodesOf(fault).Except(scene.View.Damaged).Count() > CorruptionFaultGenerator.MaxAdditional(_nodes, scene.View);
 
     private bool IsNewRole(string word) =>
         (Roles.IsLeader(word) || Roles.IsFollower(word)) && !_nodes.Contains(word) && !_roles.ContainsKey(word);
