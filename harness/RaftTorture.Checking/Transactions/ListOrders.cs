@@ -17,7 +17,7 @@ internal static class ListOrders
         {
             deadline.Tick();
             if (table.ListOf(read).Length > 0)
-                Place(table, versions, read, longest[table.Key[read]], anomalies, deadline);
+                PlaceRead(table, versions, read, longest[table.Key[read]], anomalies, deadline);
             else if (table.Read[read] is not null)
                 versions.Version[read] = 0;
         }
@@ -26,7 +26,7 @@ internal static class ListOrders
     }
 
     /// <returns>For each key the read of the longest list; <see cref="TransactionTable.None"/> if every read was empty.</returns>
-    public static int[] LongestReads(TransactionTable table, Deadline deadline)
+    private static int[] LongestReads(TransactionTable table, Deadline deadline)
     {
         var longest = new int[table.Keys.Count];
         Array.Fill(longest, TransactionTable.None);
@@ -52,9 +52,18 @@ internal static class ListOrders
                 (unread[table.Key[append]] ??= []).Add(append);
         }
 
-        var writes = unread.Select((appends, key) => Enumerable.Range(1, versions.LengthOf(key)).Select(position => versions.WriteAt(key, position))
-            .Concat((appends ?? []).OrderBy(append => table.Calls[table.TransactionOf[append]].CompletedAt).ThenBy(append => append)).ToArray());
-        return new ProbableOrders([.. writes], [.. Enumerable.Range(0, unread.Length).Select(versions.LengthOf)]);
+        var writes = new int[unread.Length][];
+        var readLengths = new int[unread.Length];
+        for (var key = 0; key < unread.Length; key++)
+        {
+            var byCompletion = (unread[key] ?? []).OrderBy(CompletedAt).ThenBy(append => append);
+            readLengths[key] = versions.LengthOf(key);
+            writes[key] = [.. Prefix(versions, key, readLengths[key]), .. byCompletion];
+        }
+
+        return new ProbableOrders(writes, readLengths);
+
+        int CompletedAt(int append) => table.Calls[table.TransactionOf[append]].CompletedAt;
     }
 
     /// <summary>Copies the reads of <paramref name="known"/> into an order that also contains the unread appends.</summary>
@@ -87,7 +96,7 @@ internal static class ListOrders
             }
         }
 
-        var undisputed = new VersionOrders(table, [.. lengths.Select((length, key) => Enumerable.Range(1, length).Select(position => versions.WriteAt(key, position)).ToArray())]);
+        var undisputed = new VersionOrders(table, [.. lengths.Select((length, key) => Prefix(versions, key, length))]);
         for (var write = 0; write < table.First[^1]; write++)
         {
             if (table.IsWrite[write] && versions.HasHappened(table.TransactionOf[write]))
@@ -102,6 +111,10 @@ internal static class ListOrders
         return undisputed;
     }
 
+    /// <summary>The first appends in the order of a key.</summary>
+    private static int[] Prefix(VersionOrders versions, int key, int length) =>
+        [.. Enumerable.Range(1, length).Select(position => versions.WriteAt(key, position))];
+
     /// <summary>The appends of a list that was read, in its order.</summary>
     private static int[] OrderOf(TransactionTable table, int key, int read, AnomalyLog anomalies, Deadline deadline)
     {
@@ -115,23 +128,29 @@ internal static class ListOrders
             deadline.Tick();
             appends[i] = table.WriteOf(key, list[i]);
             if (appends[i] == TransactionTable.None)
+            {
                 ReportPhantom(table, read, list[i], anomalies);
+            }
             else if (!seen.Add(appends[i]))
-                appends[i] = ReportDuplicate(table, read, list[i], anomalies);
+            {
+                ReportDuplicate(table, read, list[i], anomalies);
+                appends[i] = TransactionTable.None;
+            }
         }
 
         return appends;
     }
 
     /// <summary>Compares a read with the longest one of its key.</summary>
-    private static void Place(TransactionTable table, VersionOrders versions, int read, int longest, AnomalyLog anomalies, Deadline deadline)
+    private static void PlaceRead(
+        TransactionTable table, VersionOrders versions, int read, int longest, AnomalyLog anomalies, Deadline deadline)
     {
         var key = table.Key[read];
         var list = table.ListOf(read);
         var whole = (Value.Items)table.Read[longest]!;
         if (!whole.StartsWith((Value.Items)table.Read[read]!))
         {
-            Disagree(table, versions, read, longest, anomalies, deadline);
+            PlaceDisagreeingRead(table, versions, read, longest, anomalies, deadline);
             return;
         }
 
@@ -144,12 +163,10 @@ internal static class ListOrders
     /// Reports a read that is not a prefix of the longest one. It still shows which appends took effect, and that it came after the last of
     /// them.
     /// </summary>
-    private static void Disagree(TransactionTable table, VersionOrders versions, int read, int longest, AnomalyLog anomalies, Deadline deadline)
+    private static void PlaceDisagreeingRead(
+        TransactionTable table, VersionOrders versions, int read, int longest, AnomalyLog anomalies, Deadline deadline)
     {
-        anomalies.Report(ViolationClass.OrderDisagreement, () => new Anomaly(
-            ViolationClass.OrderDisagreement,
-            [table.TransactionOf[read], table.TransactionOf[longest]],
-            [$"{TransactionWords.Process(table, read)} read {table.Read[read]!.Shown()} from {TransactionWords.Key(table, read)}, but {TransactionWords.Process(table, longest)} read {table.Read[longest]!.Shown()}: neither list can have grown from the other"]));
+        ReportDisagreement(table, read, longest, anomalies);
         var seen = new HashSet<int>();
         foreach (var element in table.ListOf(read))
         {
@@ -170,12 +187,23 @@ internal static class ListOrders
             [table.TransactionOf[read]],
             [TransactionWords.Unwritten(table, read, element)]));
 
-    private static int ReportDuplicate(TransactionTable table, int read, Value element, AnomalyLog anomalies)
-    {
+    private static void ReportDuplicate(TransactionTable table, int read, Value element, AnomalyLog anomalies) =>
         anomalies.Report(ViolationClass.DuplicateElement, () => new Anomaly(
             ViolationClass.DuplicateElement,
             [table.TransactionOf[read]],
-            [$"{TransactionWords.Process(table, read)} read {element.Shown()} from {TransactionWords.Key(table, read)} twice, but it was appended once"]));
-        return TransactionTable.None;
-    }
+            [$"{DescribeRead(table, read, element)} twice, but it was appended once"]));
+
+    private static void ReportDisagreement(TransactionTable table, int read, int longest, AnomalyLog anomalies) =>
+        anomalies.Report(ViolationClass.OrderDisagreement, () =>
+        {
+            var one = DescribeRead(table, read, table.Read[read]!);
+            var other = $"{TransactionWords.Process(table, longest)} read {table.Read[longest]!.Shown()}";
+            return new Anomaly(
+                ViolationClass.OrderDisagreement,
+                [table.TransactionOf[read], table.TransactionOf[longest]],
+                [$"{one}, but {other}: neither list can have grown from the other"]);
+        });
+
+    private static string DescribeRead(TransactionTable table, int read, Value value) =>
+        $"{TransactionWords.Process(table, read)} read {value.Shown()} from {TransactionWords.Key(table, read)}";
 }
