@@ -45,7 +45,7 @@ internal sealed class GrowOnlyChecker
     }
 
     /// <summary>The first problem in a set of calls, or null.</summary>
-    public static GrowOnlyJudgement? Find(GrowingObject collection, IReadOnlyList<Call> calls)
+    public static GrowOnlyProblem? Find(GrowingObject collection, IReadOnlyList<Call> calls)
     {
         var judge = new GrowOnlyChecker(collection, calls);
         return judge.FindPhantom()
@@ -53,7 +53,7 @@ internal sealed class GrowOnlyChecker
             ?? judge.FindDuplicate()
             ?? judge.FindDisagreement()
             ?? judge.FindContradiction()
-            ?? (GrowOnlyJudgement?)judge.AdmitUnread();
+            ?? (GrowOnlyProblem?)judge.AdmitUnread();
     }
 
     /// <summary>The order that the reads force. The calls must be valid.</summary>
@@ -62,7 +62,7 @@ internal sealed class GrowOnlyChecker
 
     private Value.Items Elements(int read) => _readsBySize[read].Elements;
 
-    private GrowOnlyJudgement.Broken? FindPhantom()
+    private GrowOnlyProblem.NotLinearizable? FindPhantom()
     {
         for (var i = 0; i < _readsBySize.Length; i++)
         {
@@ -76,12 +76,12 @@ internal sealed class GrowOnlyChecker
         return null;
     }
 
-    private GrowOnlyJudgement.Open? AdmitRepetition() =>
+    private GrowOnlyProblem.Undecided? AdmitRepetition() =>
         _additions.Repeated is { } element
-            ? new GrowOnlyJudgement.Open($"{element.Shown()} was added twice, but this check needs unique elements", IsDecided: false)
+            ? new GrowOnlyProblem.Undecided($"{element.Shown()} was added twice, but this check needs unique elements")
             : null;
 
-    private GrowOnlyJudgement.Broken? FindDuplicate()
+    private GrowOnlyProblem.NotLinearizable? FindDuplicate()
     {
         var seen = new HashSet<Value>();
         for (var i = 0; i < _readsBySize.Length; i++)
@@ -93,14 +93,14 @@ internal sealed class GrowOnlyChecker
                 if (seen.Add(element))
                     continue;
                 var sentence = $"process {_readsBySize[i].Call.Process} read {element.Shown()} twice, but it was added once";
-                return GrowOnlyJudgement.Because(ViolationClass.DuplicateElement, sentence, _additions.Of(element));
+                return GrowOnlyProblem.Because(ViolationClass.DuplicateElement, sentence, _additions.Of(element));
             }
         }
 
         return null;
     }
 
-    private GrowOnlyJudgement.Broken? FindDisagreement()
+    private GrowOnlyProblem.NotLinearizable? FindDisagreement()
     {
         for (var i = 1; i < _readsBySize.Length; i++)
         {
@@ -109,7 +109,7 @@ internal sealed class GrowOnlyChecker
             var (smaller, larger) = (_readsBySize[i - 1].Call, _readsBySize[i].Call);
             var reads = $"the reads by process {smaller.Process} and process {larger.Process}";
             var sentence = $"{reads} disagree: neither can have grown from the other";
-            return GrowOnlyJudgement.Because(ViolationClass.OrderDisagreement, sentence) with { Contradiction = [smaller, larger] };
+            return GrowOnlyProblem.Because(ViolationClass.OrderDisagreement, sentence) with { Contradiction = [smaller, larger] };
         }
 
         return null;
@@ -120,7 +120,7 @@ internal sealed class GrowOnlyChecker
         ? _object.Growth(CollectionRead.Empty, Elements(0), isContinued: true)
         : _object.Growth(Elements(read - 1), Elements(read), _continued[read] == Elements(read - 1).Span.Length);
 
-    private GrowOnlyJudgement.Broken? FindContradiction()
+    private GrowOnlyProblem.NotLinearizable? FindContradiction()
     {
         var contradictions = RealTimeConflicts.Contradictions(Layers()).ToArray();
         var missing = contradictions.Where(pair => IsRead(pair.First) && !IsRead(pair.Second)).ToArray();
@@ -158,35 +158,35 @@ internal sealed class GrowOnlyChecker
         return [.. _additions.Acknowledged.Where(call => !seenSet.Contains(call.Argument))];
     }
 
-    private static GrowOnlyJudgement.Broken Lost(Call read, Call add)
+    private static GrowOnlyProblem.NotLinearizable Lost(Call read, Call add)
     {
         var sentence = $"the read by process {read.Process} lacks {add.Argument.Shown()}, which had been acknowledged and is lost";
-        return GrowOnlyJudgement.Because(ViolationClass.LostElement, sentence, add) with { Contradiction = [read, add] };
+        return GrowOnlyProblem.Because(ViolationClass.LostElement, sentence, add) with { Contradiction = [read, add] };
     }
 
-    private static GrowOnlyJudgement.Broken Contradiction(Call first, Call second) => (IsRead(first), IsRead(second)) switch
+    private static GrowOnlyProblem.NotLinearizable Contradiction(Call first, Call second) => (IsRead(first), IsRead(second)) switch
     {
-        (true, false) => GrowOnlyJudgement.Because(
+        (true, false) => GrowOnlyProblem.Because(
             ViolationClass.StaleRead,
             $"the read by process {first.Process} lacks {second.Argument.Shown()}, whose addition had been acknowledged before"),
-        (false, true) => GrowOnlyJudgement.Because(
+        (false, true) => GrowOnlyProblem.Because(
             ViolationClass.FutureRead,
             $"process {second.Process} read {first.Argument.Shown()} before process {first.Process} invoked its addition"),
-        (true, true) => GrowOnlyJudgement.Because(
+        (true, true) => GrowOnlyProblem.Because(
             ViolationClass.Inversion,
             $"process {first.Process} read less than process {second.Process} had read before it"),
-        _ => GrowOnlyJudgement.Because(
+        _ => GrowOnlyProblem.Because(
             ViolationClass.OrderDisagreement,
             $"{first.Argument.Shown()} took effect before {second.Argument.Shown()}, although the addition of "
             + $"{second.Argument.Shown()} was acknowledged before the addition of {first.Argument.Shown()} began"),
     };
 
     /// <summary>Elements that were never read after their acknowledgement may be lost.</summary>
-    private GrowOnlyJudgement.Open? AdmitUnread()
+    private GrowOnlyProblem.NotReadBack? AdmitUnread()
     {
         var lastRead = _readsBySize.Select(read => read.Call.InvokedAt).DefaultIfEmpty(-1).Max();
         var unread = _additions.Acknowledged.Count(call => call.CompletedAt > lastRead);
-        return unread == 0 ? null : new GrowOnlyJudgement.Open($"{Acknowledged(unread)} {(unread == 1 ? "was" : "were")} never read back", IsDecided: true);
+        return unread == 0 ? null : new($"{Acknowledged(unread)} {(unread == 1 ? "was" : "were")} never read back");
     }
 
     private static string Acknowledged(int count) => count == 1 ? "1 acknowledged element" : $"{count} acknowledged elements";
@@ -234,8 +234,8 @@ internal static class GrowOnlyExplainer
             ? new OrderSearchResult.Undecided()
             : GrowOnlyChecker.Find(collection, calls) switch
             {
-                GrowOnlyJudgement.Broken broken => new OrderSearchResult.Impossible { Contradiction = broken.Contradiction },
-                GrowOnlyJudgement.Open { IsDecided: false } => new OrderSearchResult.Undecided(),
+                GrowOnlyProblem.NotLinearizable broken => new OrderSearchResult.Impossible { Contradiction = broken.Contradiction },
+                GrowOnlyProblem.Undecided => new OrderSearchResult.Undecided(),
                 _ => new OrderSearchResult.Found(GrowOnlyChecker.Order(collection, calls)),
             };
 
@@ -244,7 +244,7 @@ internal static class GrowOnlyExplainer
         {
             var known = new Deadline(limits.IsExpired).Watch(FirstImpossible.UpTo(found.Culprit.CompletedAt, calls));
             var core = ReducedHistory.History(found.Core, GrowingOmissionRules.Of(known, collection.F).MayMatter(found.Core));
-            return GrowOnlyChecker.Find(collection, core) is GrowOnlyJudgement.Broken broken
+            return GrowOnlyChecker.Find(collection, core) is GrowOnlyProblem.NotLinearizable broken
                 ? broken.Reason
                 : Reason.Unexplained(found.Culprit, $"read {found.Culprit.Result.Shown()}");
         }

@@ -79,20 +79,20 @@ internal sealed record GrowingObject(string F, Growth Growth, Additions Addition
     }
 
     /// <summary>Describes a read of an element that cannot have been added by then.</summary>
-    public GrowOnlyJudgement.Broken Phantom(Value element, Call read)
+    public GrowOnlyProblem.NotLinearizable Phantom(Value element, Call read)
     {
         var start = $"process {read.Process} read {element.Shown()}";
         if (Additions.MayHold(element))
         {
             var late = Additions.Of(element);
             var why = $"{start} before process {late.Process} invoked its addition";
-            return GrowOnlyJudgement.Because(ViolationClass.FutureRead, why, late);
+            return GrowOnlyProblem.Because(ViolationClass.FutureRead, why, late);
         }
 
         if (Additions.FailedOf(element) is not { } failed)
             return new(ImpossibleValue.Nothing(ViolationClass.PhantomElement, start, "added", element, Additions.Attempted));
         var sentence = $"{start}, but {WrongFails.Name(failed)} {WrongFails.Ending(failed)}";
-        return GrowOnlyJudgement.Because(ViolationClass.AbortedRead, sentence, failed);
+        return GrowOnlyProblem.Because(ViolationClass.AbortedRead, sentence, failed);
     }
 }
 
@@ -159,19 +159,21 @@ internal sealed record CollectionRead(Call Call, Value.Items Elements)
 }
 
 /// <summary>A problem with a collection.</summary>
-internal closed record GrowOnlyJudgement
+internal closed record GrowOnlyProblem
 {
-    public static Broken Because(ViolationClass kind, string sentence, params Call[] named) =>
+    public static NotLinearizable Because(ViolationClass kind, string sentence, params Call[] named) =>
         new(new Reason(kind, sentence) { Named = named });
 
     /// <summary>The collection is not linearizable.</summary>
-    public sealed record Broken(Reason Reason) : GrowOnlyJudgement
+    public sealed record NotLinearizable(Reason Reason) : GrowOnlyProblem
     {
         /// <summary>Two calls that contradict each other; empty if a single one is impossible.</summary>
         public IReadOnlyList<Call> Contradiction { get; init; } = [];
     }
 
-    /// <param name="Words">Why the verdict is unknown.</param>
-    /// <param name="IsDecided">True if the calls are linearizable but prove too little; false if the check could not decide.</param>
-    public sealed record Open(string Words, bool IsDecided) : GrowOnlyJudgement;
+    /// <summary>The calls are linearizable, but prove too little: acknowledged elements were never read afterwards.</summary>
+    public sealed record NotReadBack(string Why) : GrowOnlyProblem;
+
+    /// <summary>The check cannot tell whether the calls are linearizable.</summary>
+    public sealed record Undecided(string Why) : GrowOnlyProblem;
 }
