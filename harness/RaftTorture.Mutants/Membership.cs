@@ -1,5 +1,4 @@
 using RaftTorture.Raft;
-using RaftTorture.Replica;
 
 namespace RaftTorture.Mutants;
 

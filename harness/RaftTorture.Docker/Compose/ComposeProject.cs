@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
-using Docker.DotNet.Models;
 using RaftTorture.Docker.Leftovers;
 using RaftTorture.Docker.Nodes;
 using RaftTorture.Running.Clusters;

@@ -1,7 +1,6 @@
 using System.Net;
 using Docker.DotNet;
 using Docker.DotNet.Models;
-using RaftTorture.Docker;
 using RaftTorture.Docker.Leftovers;
 
 namespace RaftTorture.Docker.Images;

@@ -1,5 +1,4 @@
 using Docker.DotNet.Models;
-using RaftTorture.Docker;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Disks;

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using Docker.DotNet;
-using Docker.DotNet.Models;
 
 namespace RaftTorture.Docker.Leftovers;
 

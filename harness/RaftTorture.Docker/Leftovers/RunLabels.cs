@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Worlds.Netns;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Docker.Leftovers;
 

@@ -4,7 +4,6 @@ using System.Net.Sockets;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Ports;
 using RaftTorture.Systems;
-using RaftTorture.Worlds;
 
 namespace RaftTorture.Docker.Networks;
 

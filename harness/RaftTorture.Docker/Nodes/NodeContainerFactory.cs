@@ -7,7 +7,6 @@ using RaftTorture.Docker.Leftovers;
 using RaftTorture.Docker.Networks;
 using RaftTorture.Linux.Clocks.Faketime;
 using RaftTorture.Systems;
-using RaftTorture.Worlds;
 
 namespace RaftTorture.Docker.Nodes;
 

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Reflection;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Running;
 

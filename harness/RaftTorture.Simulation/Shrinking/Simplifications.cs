@@ -1,5 +1,4 @@
 using RaftTorture.Raft;
-using RaftTorture.Simulation.Faults;
 using RaftTorture.Simulation.Runs;
 
 namespace RaftTorture.Simulation.Shrinking;

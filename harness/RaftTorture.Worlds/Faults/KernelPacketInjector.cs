@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
-using RaftTorture.Linux;
 using RaftTorture.Linux.LinkProbes;
-using RaftTorture.Linux.Packets;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Worlds.Network;

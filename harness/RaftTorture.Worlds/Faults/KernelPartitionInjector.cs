@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
-using RaftTorture.Linux;
-using RaftTorture.Linux.Firewall;
 using RaftTorture.Linux.LinkProbes;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;

@@ -3,7 +3,6 @@ using System.Diagnostics;
 using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
 
 namespace RaftTorture.Worlds.Ssh;
 
