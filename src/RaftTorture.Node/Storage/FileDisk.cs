@@ -92,6 +92,10 @@ public sealed class FileDisk : IDisk, IDisposable
         }
     }
 
+    [DllImport("libc", EntryPoint = "fsync", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int Synchronize(SafeFileHandle file);
+
     private sealed class DiskFile(SafeFileHandle handle) : IDiskFile
     {
         public long LengthBytes => RandomAccess.GetLength(handle);
@@ -135,10 +139,6 @@ public sealed class FileDisk : IDisk, IDisposable
         }
 
         public void Dispose() => handle.Dispose();
-
-        [DllImport("libc", EntryPoint = "fsync", SetLastError = true)]
-        [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-        private static extern int Synchronize(SafeFileHandle file);
     }
 
     /// <summary>
@@ -156,15 +156,9 @@ public sealed class FileDisk : IDisk, IDisposable
             var descriptor = OpenDirectory(Encoding.UTF8.GetBytes(directory + '\0'), ReadOnly);
             if (descriptor < 0)
                 throw Failure("open", directory);
-            try
-            {
-                if (Synchronize(descriptor) != 0)
-                    throw Failure("flush", directory);
-            }
-            finally
-            {
-                _ = Close(descriptor);
-            }
+            using var handle = new SafeFileHandle(descriptor, ownsHandle: true);
+            if (Synchronize(handle) != 0)
+                throw Failure("flush", directory);
         }
 
         private static IOException Failure(string verb, string directory) =>
@@ -173,13 +167,5 @@ public sealed class FileDisk : IDisk, IDisposable
         [DllImport("libc", EntryPoint = "open", SetLastError = true)]
         [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
         private static extern int OpenDirectory(byte[] path, int flags);
-
-        [DllImport("libc", EntryPoint = "fsync", SetLastError = true)]
-        [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-        private static extern int Synchronize(int descriptor);
-
-        [DllImport("libc", EntryPoint = "close")]
-        [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-        private static extern int Close(int descriptor);
     }
 }
