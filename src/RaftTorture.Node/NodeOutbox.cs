@@ -64,9 +64,22 @@ internal sealed class NodeOutbox(NodeId self, PeerLinks links, RateLimitedLog lo
 
     public void Warn(string sentence) => log.Write($"warning: {sentence}");
 
-    /// <summary>Returns a task for the answer to a request. Call this before the request is posted.</summary>
-    public Task<ClientAnswer> Expect(long requestId) =>
-        _waiting.GetOrAdd(requestId, _ => new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+    /// <summary>Posts a request to the event loop, and waits for its answer.</summary>
+    /// <param name="aborted">Cancelled when the client has disconnected. The answer is then dropped.</param>
+    public async ValueTask<ClientAnswer> AskAsync(Inbox inbox, ClientRequest request, CancellationToken aborted)
+    {
+        var answer = _waiting[request.Id] = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        try
+        {
+            return inbox.TryPost(request)
+                ? await answer.Task.WaitAsync(aborted)
+                : new ClientAnswer.Refused("the node is overloaded or stopping");
+        }
+        finally
+        {
+            _waiting.TryRemove(request.Id, out _);
+        }
+    }
 
     /// <summary>Answers all waiting requests when the node stops.</summary>
     public void AnswerAll(ClientAnswer answer)
@@ -74,7 +87,4 @@ internal sealed class NodeOutbox(NodeId self, PeerLinks links, RateLimitedLog lo
         foreach (var requestId in _waiting.Keys)
             Answer(requestId, answer);
     }
-
-    /// <summary>Drops the answer to a request, because the client has disconnected.</summary>
-    public void Forget(long requestId) => _waiting.TryRemove(requestId, out _);
 }

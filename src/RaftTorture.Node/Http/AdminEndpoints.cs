@@ -48,26 +48,14 @@ internal sealed class AdminEndpoints(Inbox inbox, NodeOutbox outbox, EventLoop l
         try
         {
             var asked = await JsonSerializer.DeserializeAsync(context.Request.Body, shape, context.RequestAborted);
-            return asked is null
-                ? new AdminReply.BadRequest("the body must be a JSON object; got null")
-                : await AnswerAsync(request(Interlocked.Decrement(ref _lastRequestId), asked), context.RequestAborted);
+            if (asked is null)
+                return new AdminReply.BadRequest("the body must be a JSON object; got null");
+            var id = Interlocked.Decrement(ref _lastRequestId);
+            return ToReply(await outbox.AskAsync(inbox, request(id, asked), context.RequestAborted));
         }
         catch (Exception e) when (e is JsonException or FormatException)
         {
             return new AdminReply.BadRequest($"the body is not a valid request: {e.Message}");
-        }
-    }
-
-    private async Task<AdminReply> AnswerAsync(ClientRequest request, CancellationToken aborted)
-    {
-        var answer = outbox.Expect(request.Id);
-        try
-        {
-            return inbox.TryPost(request) ? ToReply(await answer.WaitAsync(aborted)) : new AdminReply.Refused("the node is overloaded or stopping");
-        }
-        finally
-        {
-            outbox.Forget(request.Id);
         }
     }
 

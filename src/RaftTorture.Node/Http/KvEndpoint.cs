@@ -87,35 +87,17 @@ internal sealed class KvEndpoint(
 
     private async ValueTask<KvReply> AskAsync(KvCall call, CancellationToken aborted)
     {
+        if (call is KvCall.Invalid invalid)
+            return new KvReply.BadRequest(invalid.Reason);
         var id = Interlocked.Increment(ref _lastRequestId);
-        switch (call)
+        ClientRequest request = call switch
         {
-            case KvCall.Read read:
-                return await AnswerAsync(new ClientRequest.Read(id, read.Key), aborted);
-            case KvCall.Write write:
-                return await AnswerAsync(new ClientRequest.Write(id, write.Command), aborted);
-            case KvCall.Open:
-                return await AnswerAsync(new ClientRequest.Write(id, new LogCommand.OpenSession(sessionTtlMs)), aborted);
-            case KvCall.Invalid invalid:
-                return new KvReply.BadRequest(invalid.Reason);
-            default:
-                throw new UnreachableException($"unknown call {call}");
-        }
-    }
-
-    private async ValueTask<KvReply> AnswerAsync(ClientRequest request, CancellationToken aborted)
-    {
-        var answer = outbox.Expect(request.Id);
-        try
-        {
-            return inbox.TryPost(request)
-                ? (await answer.WaitAsync(aborted)).ToReply(Location)
-                : new KvReply.Overloaded("the node is overloaded or stopping");
-        }
-        finally
-        {
-            outbox.Forget(request.Id);
-        }
+            KvCall.Read read => new ClientRequest.Read(id, read.Key),
+            KvCall.Write write => new ClientRequest.Write(id, write.Command),
+            KvCall.Open => new ClientRequest.Write(id, new LogCommand.OpenSession(sessionTtlMs)),
+            _ => throw new UnreachableException($"unknown call {call}"),
+        };
+        return (await outbox.AskAsync(inbox, request, aborted)).ToReply(Location);
     }
 
     private string? Location(NodeId leader) => clients.TryGetValue(leader, out var address) ? new Uri(address, "/kv").ToString() : null;
