@@ -22,12 +22,7 @@ internal static partial class ParentWatch
     private static void ReadToTheEnd()
     {
         using var input = Console.OpenStandardInput();
-        var buffer = new byte[64];
-        while (input.Read(buffer) > 0)
-        {
-            // The content does not matter, only that the pipe is open.
-        }
-
+        input.CopyTo(Stream.Null); // The content does not matter, only that the pipe is open.
         NodeLog.Write("the parent process has ended: stopping");
         Environment.Exit(0);
     }

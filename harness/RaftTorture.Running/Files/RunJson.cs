@@ -29,19 +29,8 @@ internal static class RunJson
         public override IReadOnlyList<int> Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
             JsonSerializer.Deserialize<int[]>(ref reader, options) ?? [];
 
-        public override void Write(Utf8JsonWriter writer, IReadOnlyList<int> value, JsonSerializerOptions options)
-        {
-            var line = new ArrayBufferWriter<byte>();
-            using (var numbers = new Utf8JsonWriter(line))
-            {
-                numbers.WriteStartArray();
-                foreach (var number in value)
-                    numbers.WriteNumberValue(number);
-                numbers.WriteEndArray();
-            }
-
-            writer.WriteRawValue(line.WrittenSpan, skipInputValidation: true);
-        }
+        public override void Write(Utf8JsonWriter writer, IReadOnlyList<int> value, JsonSerializerOptions options) =>
+            writer.WriteRawValue(JsonSerializer.SerializeToUtf8Bytes(value), skipInputValidation: true);
     }
 
     private sealed class EventConverter : JsonConverter<HistoryEvent>

@@ -63,7 +63,7 @@ internal sealed class PeerLink : IDisposable
                 // The peer is down or unreachable. Raft handles that, so nothing is logged.
             }
 
-            await PauseAsync();
+            await Task.Delay(RedialPause, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -121,18 +121,6 @@ internal sealed class PeerLink : IDisposable
     {
         while (_queue.Reader.TryRead(out _))
         {
-        }
-    }
-
-    private async Task PauseAsync()
-    {
-        try
-        {
-            await Task.Delay(RedialPause, _stop.Token);
-        }
-        catch (OperationCanceledException)
-        {
-            // The loop ends because the link is closing.
         }
     }
 }
