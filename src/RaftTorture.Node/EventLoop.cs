@@ -8,36 +8,19 @@ namespace RaftTorture.Node;
 /// <summary>
 /// The only thread that uses the replica. It takes the input that has arrived, handles it as one batch, and publishes the new state.
 /// </summary>
-internal sealed class EventLoop
+/// <param name="replica">The replica to run.</param>
+/// <param name="inbox">The source of its input.</param>
+/// <param name="applyDelayMs">For tests: extra time for each batch that applies an entry, to simulate a slow machine.</param>
+/// <param name="trace">Written out after each batch; null if tracing is off.</param>
+/// <param name="leaderless">Updated after each batch.</param>
+internal sealed class EventLoop(RaftReplica replica, Inbox inbox, int applyDelayMs, TraceFile? trace, LeaderlessReport leaderless)
 {
     /// <summary>Interval at which the replica checks its clock, in milliseconds. Well below any heartbeat.</summary>
     private const int TickMs = 5;
 
-    private readonly RaftReplica _replica;
-    private readonly LeaderlessReport _leaderless;
-    private readonly int _applyDelayMs;
-    private readonly TraceFile? _trace;
-    private readonly Inbox _inbox;
-    private readonly Thread _thread;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile ReplicaView _view;
+    private volatile ReplicaView _view = ReplicaView.Of(replica, leaderless.Problem);
     private volatile bool _isStopping;
-
-    /// <param name="replica">The replica to run.</param>
-    /// <param name="inbox">The source of its input.</param>
-    /// <param name="applyDelayMs">For tests: extra time for each batch that applies an entry, to simulate a slow machine.</param>
-    /// <param name="trace">Written out after each batch; null if tracing is off.</param>
-    /// <param name="leaderless">Updated after each batch.</param>
-    public EventLoop(RaftReplica replica, Inbox inbox, int applyDelayMs, TraceFile? trace, LeaderlessReport leaderless)
-    {
-        _trace = trace;
-        _leaderless = leaderless;
-        _replica = replica;
-        _applyDelayMs = applyDelayMs;
-        _inbox = inbox;
-        _view = ReplicaView.Of(replica, leaderless.Problem);
-        _thread = new Thread(Run) { Name = "raft", IsBackground = true };
-    }
 
     /// <summary>The state of the replica after the last batch.</summary>
     public ReplicaView View => _view;
@@ -45,12 +28,12 @@ internal sealed class EventLoop
     /// <summary>Completes when the loop ends, with the exception that stopped it, if any.</summary>
     public Task Ended => _ended.Task;
 
-    public void Start() => _thread.Start();
+    public void Start() => new Thread(Run) { Name = "raft", IsBackground = true }.Start();
 
     public void Stop()
     {
         _isStopping = true;
-        _inbox.Close();
+        inbox.Close();
     }
 
     private void Run()
@@ -59,12 +42,12 @@ internal sealed class EventLoop
         {
             while (!_isStopping)
             {
-                _replica.Handle(_inbox.Take(TickMs));
-                _trace?.WriteOut();
-                _leaderless.Update(_replica.Leader, _replica.Configuration, _replica.ConnectedPeers, Environment.TickCount64);
-                var view = ReplicaView.Of(_replica, _leaderless.Problem);
-                if (_applyDelayMs > 0 && view.AppliedIndex > _view.AppliedIndex)
-                    Thread.Sleep(_applyDelayMs);
+                replica.Handle(inbox.Take(TickMs));
+                trace?.WriteOut();
+                leaderless.Update(replica.Leader, replica.Configuration, replica.ConnectedPeers, Environment.TickCount64);
+                var view = ReplicaView.Of(replica, leaderless.Problem);
+                if (applyDelayMs > 0 && view.AppliedIndex > _view.AppliedIndex)
+                    Thread.Sleep(applyDelayMs);
                 _view = view;
             }
 

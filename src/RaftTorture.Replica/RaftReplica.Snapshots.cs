@@ -123,36 +123,27 @@ public sealed partial class RaftReplica
 }
 
 /// <summary>A snapshot that is written a little after each batch, from an immutable copy of the state.</summary>
-internal sealed class SnapshotInProgress
+internal sealed class SnapshotInProgress(SnapshotMeta meta, Func<KvSnapshot> frozen, SnapshotDraft draft)
 {
     private const int BlockBytes = 64 * 1024;
 
-    private readonly SnapshotDraft _draft;
-    private readonly Func<KvSnapshot> _frozen;
     private IEnumerator<ReadOnlyMemory<byte>>? _blocks;
 
-    public SnapshotInProgress(SnapshotMeta meta, Func<KvSnapshot> frozen, SnapshotDraft draft)
-    {
-        Meta = meta;
-        _draft = draft;
-        _frozen = frozen;
-    }
-
-    public SnapshotMeta Meta { get; }
+    public SnapshotMeta Meta => meta;
 
     /// <summary>Writes the next part. Returns true once the whole snapshot is durable.</summary>
     public bool Write(int maxBytes)
     {
-        _blocks ??= _frozen().Blocks(BlockBytes).GetEnumerator();
+        _blocks ??= frozen().Blocks(BlockBytes).GetEnumerator();
         while (maxBytes > 0)
         {
             if (!_blocks.MoveNext())
             {
-                _draft.Complete();
+                draft.Complete();
                 return true;
             }
 
-            _draft.Add(_blocks.Current.Span);
+            draft.Add(_blocks.Current.Span);
             maxBytes -= _blocks.Current.Length;
         }
 

@@ -4,7 +4,7 @@ using RaftTorture.Checking.Histories;
 namespace RaftTorture.Checking.Formats.Edn;
 
 /// <summary>Parses EDN forms one by one.</summary>
-internal ref struct EdnParser
+internal ref struct EdnParser(ReadOnlySpan<byte> utf8, int firstLine, RecentForms recent)
 {
     /// <summary>A number with this many digits always fits into 64 bits.</summary>
     private const int MaxDigits = 18;
@@ -12,7 +12,7 @@ internal ref struct EdnParser
     private static readonly SearchValues<byte> Delimiters = SearchValues.Create(" \t\r\n,()[]{}\";"u8);
     private static readonly SearchValues<byte> OfNumbers = SearchValues.Create("[0123456789 -"u8);
 
-    private readonly ReadOnlySpan<byte> _utf8;
+    private readonly ReadOnlySpan<byte> _utf8 = utf8;
     private int _at;
     private int _depth;
     private Value? _inexact;
@@ -22,18 +22,11 @@ internal ref struct EdnParser
     /// </summary>
     private bool _isSkipping;
 
-    public EdnParser(ReadOnlySpan<byte> utf8, int firstLine, RecentForms recent)
-    {
-        _utf8 = utf8;
-        Recent = recent;
-        Line = firstLine;
-    }
-
     /// <summary>The cache of forms, shared by parsers that run one after the other.</summary>
-    public RecentForms Recent { get; }
+    public RecentForms Recent { get; } = recent;
 
     /// <summary>The current line, from 1.</summary>
-    public int Line { get; private set; }
+    public int Line { get; private set; } = firstLine;
 
     /// <summary>Whether the text ended within a form.</summary>
     public bool IsCutOff { get; private set; }
