@@ -32,9 +32,6 @@ public sealed class LogStore : IDisposable
         _last = last;
     }
 
-    /// <summary>The last index, flushed or not.</summary>
-    public LogIndex LastIndex => _last.Index;
-
     /// <summary>The number of segment files.</summary>
     public int SegmentCount => _segments.Count;
 
