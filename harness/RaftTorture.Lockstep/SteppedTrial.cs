@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
@@ -18,6 +19,12 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
 
     /// <summary>Whether each action is stored with the log lines that it caused, which slows the trial down.</summary>
     public virtual bool KeepsLogLines => true;
+
+    /// <summary>What it has got from outside so far, for its <see cref="Recording"/>.</summary>
+    public List<TestInput> Inputs { get; } = [];
+
+    /// <summary>The run that it repeats; null for a new one.</summary>
+    public RunRecording? Recording { get; set; }
 
     /// <summary>Null until the trial has ended.</summary>
     public TrialResult? Result { get; private set; }
@@ -95,6 +102,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
     /// <param name="started">Is called when all nodes have started.</param>
     public void Run(Action<SystemProfile>? measured = null, Action? started = null)
     {
+        TakeFirstInput();
         try
         {
             CalibrateAndRun(measured, started);
@@ -132,6 +140,27 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
 
     /// <summary>Runs the scenario and the final checks on a healthy cluster, and sets <see cref="Situation"/>.</summary>
     protected abstract void RunScenario();
+
+    /// <summary>Is called before the nodes start.</summary>
+    protected virtual void TakeFirstInput() => TakeInput(() => null);
+
+    /// <summary>Records what a search tells the trial before an episode, or takes that from the <see cref="Recording"/> instead.</summary>
+    /// <returns>The episode; null if there is none.</returns>
+    protected Episode? TakeInput(Func<Episode?> askSearch)
+    {
+        var (c, before) = (Conductor, Conductor.Profile);
+        var recorded = Recording?.Inputs.ElementAtOrDefault(Inputs.Count);
+        var episode = Recording is null ? askSearch() : recorded?.Episode?.ToEpisode();
+        if (recorded is not null)
+        {
+            c.Profiler.Adopt(recorded.Profile ?? before);
+            c.KnownStalls = recorded.KnownStalls;
+        }
+
+        var profile = Inputs is [] || !c.Profile.HasSameValues(before) ? c.Profile : null;
+        Inputs.Add(new(profile, [.. c.KnownStalls], episode is null ? null : PlannedEpisode.From(episode)));
+        return episode;
+    }
 
     /// <summary>
     /// Adds a hint to a failure if no node has reconnected. Scenarios close connections, so such a system fails them all.

@@ -40,6 +40,12 @@ internal sealed record SweepTrial(
 
     /// <summary>Whether it runs the older build with which a validation compares its failures.</summary>
     public bool IsOnBaseline { get; init; }
+
+    /// <summary>One of <see cref="Schedulers"/>; null for the seeded one if the system repeats exactly under it.</summary>
+    public string? Scheduler { get; init; }
+
+    /// <summary>The run that it repeats; null for a new one.</summary>
+    public RunRecording? Recording { get; init; }
 }
 
 /// <param name="WhyStopped">Why the sweep has cut the trial short; null if it has not.</param>
@@ -47,4 +53,7 @@ internal sealed record TrialEnd(Verdict Verdict, string? WhyStopped = null, doub
 {
     /// <summary>Null if the cluster was never created, or did not start.</summary>
     public TrialResult? Result { get; init; }
+
+    /// <summary>Null unless the trial has failed under the seeded scheduler.</summary>
+    public RunRecording? Recording { get; init; }
 }

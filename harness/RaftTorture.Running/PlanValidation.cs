@@ -63,6 +63,10 @@ public static class PlanValidation
     {
         if (plan is { Ext4Defaults: true, World: not (WorldCatalog.Lockstep or WorldCatalog.Netns) })
             yield return $"--ext4-defaults is for rules, fuzz and --world {WorldCatalog.Netns}";
+        if (plan.Scheduler is not (null or Schedulers.Seeded or Schedulers.Kernel))
+            yield return $"--scheduler must be {Schedulers.Seeded} or {Schedulers.Kernel}, not '{plan.Scheduler}'";
+        if (plan.Scheduler is not null && !plan.Traits().IsStepped)
+            yield return "--scheduler is for rules and fuzz";
         if (plan is { AfterRules: not null, Trial: null })
             yield return "--after-rule needs --rule and --trial";
         if (!plan.Traits().IsStepped)

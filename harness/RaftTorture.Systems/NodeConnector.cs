@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
+using RaftTorture.Running.Lockstep;
 
 namespace RaftTorture.Systems;
 
@@ -58,8 +59,7 @@ internal static class NoAnswerErrors
     public static async Task<T?> AskWithinAsync<T>(
         TimeSpan limit, Func<CancellationToken, Task<T>> askAsync, CancellationToken cancellation)
     {
-        using var soon = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        soon.CancelAfter(limit);
+        using var soon = StepClock.WithTimeout(limit, cancellation);
         try
         {
             return await askAsync(soon.Token);

@@ -1,10 +1,10 @@
-using System.Diagnostics;
 using RaftTorture.Kv.Api;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
+using RaftTorture.Running.Lockstep;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Systems;
@@ -100,18 +100,18 @@ internal sealed class WorldNode : INode, IDisposable
     public async Task<TimeSpan> BecomeReadyAsync(TimeSpan patience, CancellationToken cancellation)
     {
         var process = Process ?? throw new ClusterException($"node {Id} was never launched");
-        var (start, before) = (Stopwatch.GetTimestamp(), process.ReadProcessorTime());
-        while (process.IsAlive && HasTimeLeft(Stopwatch.GetElapsedTime(start)))
+        var (start, before) = (StepClock.Now, process.ReadProcessorTime());
+        while (process.IsAlive && HasTimeLeft(StepClock.Now - start))
         {
             if (await IsHealthyAsync(cancellation))
             {
                 await VerifyOwnPidAsync(process, cancellation);
                 await process.FindServerAsync(_kernel, Endpoint.ListenPortOf(_system.PeerPort), cancellation);
                 (process.HasServed, LastReady) = (true, process);
-                return Stopwatch.GetElapsedTime(start);
+                return StepClock.Now - start;
             }
 
-            await Task.Delay(PollInterval, cancellation);
+            await StepClock.DelayAsync(PollInterval, cancellation);
         }
 
         var why = process.IsAlive
@@ -126,7 +126,8 @@ internal sealed class WorldNode : INode, IDisposable
         };
 
         // The time in which the node waited for a core does not count, because a busy machine is not the node's fault.
-        bool HasTimeLeft(TimeSpan elapsed) => elapsed < patience || (process.ReadProcessorTime() - before).WithoutWaits(elapsed) < patience;
+        bool HasTimeLeft(TimeSpan elapsed) => elapsed < patience
+            || (!StepClock.IsInUse && (process.ReadProcessorTime() - before).WithoutWaits(elapsed) < patience);
     }
 
     public async Task SendAsync(Signal signal, CancellationToken cancellation)

@@ -171,6 +171,10 @@ internal static class PlanOptions
         Of<string>("--after-rule", "TESTS",
             "With --trial, first run these tests on the same cluster, separated by commas: one-vote/0,up-to-date/1.",
             (plan, tests) => plan with { AfterRules = Named("--after-rule", tests) }),
+        Of<string>("--scheduler", "NAME",
+            "In lockstep, who orders a node's threads: seeded, so that a test repeats step for step, or kernel. Default: seeded for a "
+            + "single test, and both in a search.",
+            (plan, scheduler) => plan with { Scheduler = scheduler }),
         Of<bool>("--ext4-defaults", null,
             "Mount the nodes' disks with ext4's default options instead of commit=300,noauto_da_alloc, so that a power cut loses less.",
             (plan, isDefault) => plan with { Ext4Defaults = isDefault }),

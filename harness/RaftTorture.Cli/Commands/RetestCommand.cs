@@ -31,6 +31,11 @@ public sealed class RetestCommand
 
     private readonly Flag<double?> _budget = new("--budget", "MIN", "A hard time limit in minutes. Default: none.");
 
+    private readonly Flag<string?> _pauseAt = new(
+        "--pause-at", "STEP",
+        $"Replay one finding once, and keep its cluster before this step of its timeline, or at '{PausedRetest.AtFailure}'. You can then "
+        + "look at the nodes, hand one to a debugger, and go on step by step.");
+
     public static Command Create()
     {
         var flags = new RetestCommand();
@@ -43,7 +48,7 @@ public sealed class RetestCommand
             flags._ids,
             new Example("raft-torture retest my-raft.yaml", "Replays all open findings and saved reproducers."),
             new Example("raft-torture retest my-raft.yaml durable-vote --save", "Saves a reproducer that you can commit, and replays it."),
-            { "Options", flags._saves, flags._options.Baseline, flags._budget, common.Jobs, common.Store, common.Trend },
+            { "Options", flags._saves, flags._pauseAt, flags._options.Baseline, flags._budget, common.Jobs, common.Store, common.Trend },
         };
         flags._options.AddFlagsOfRun(command);
         command.SetAction(flags.RunAsync);
@@ -84,7 +89,7 @@ public sealed class RetestCommand
     {
         if (finding.Method == Method.Run && !isNamed)
             return $"{finding.Id} is not saved, because it needs slow real-time tests. To save it, give its id.";
-        if (finding.NeverReproduced)
+        if (finding is { NeverReproduced: true, Recording: not { IsExact: true } })
             return $"{finding.Id} is not saved, because none of its replays has failed.";
         return ReproducerFiles.Save(folder, finding) is { } path
             ? $"Saved {path}"
@@ -98,11 +103,21 @@ public sealed class RetestCommand
             throw new PlanException($"'{id}' is not a reproducer file: give either ids or files");
         var findings = files.Select(file => ReproducerFiles.ReadFile(file, validation.Plan))
             .DistinctBy(each => (each.Id, each.Test)).ToList();
+        if (parsed.GetValue(_pauseAt) is not null)
+            return PauseAsync(parsed, validation, findings);
         var folder = ReproducerFiles.FolderOf(validation.Plan.Systems[0]);
         if (parsed.GetValue(_saves))
             parsed.Output.WriteLines(findings.Select(each => Save(each, folder, isNamed: true)));
         return _options.RunAsync(
             parsed, validation with { Plan = Retest.Create(validation.Plan, findings, areNamed: true) }, usesTrend: false);
+    }
+
+    private Task<int> PauseAsync(ParseResult parsed, PreparedValidation validation, List<Reproducer> named)
+    {
+        if (named is not [var finding] || parsed.GetValue(_saves) || validation.Baseline is not null)
+            throw new PlanException("--pause-at needs the id or the file of one finding, and neither --save nor --baseline");
+        var store = parsed.GetRequiredValue(_options.Campaign.Store);
+        return PausedRetest.RunAsync(parsed, validation, finding, parsed.GetRequiredValue(_pauseAt)!, store);
     }
 
     private async Task<int> RunAsync(ParseResult parsed)
@@ -132,6 +147,8 @@ public sealed class RetestCommand
         var candidates = open.Concat(standalone).UnionBy(all, finding => finding.Id).ToList();
         var shipped = ReproducerFiles.ReadShipped(plan);
         var named = ids.Select(id => Find(id, candidates, shipped)).Distinct().ToList();
+        if (parsed.GetValue(_pauseAt) is not null)
+            return await PauseAsync(parsed, validation, named);
         if (saves)
             output.WriteLines((ids is [] ? all : named).Except(saved).Select(each => Save(each, folder, isNamed: ids is not [])));
         var chosen = ids is not [] ? named

@@ -56,7 +56,7 @@ internal static class SweepCommands
         [
             .. own, ("--system", "The same as SYSTEM."), ("--system-option", null), ("--nodes", null), ("--node-arg", null),
             ("--mutant", null), ("--snapshot-threshold", null), ("--liveness-limit", null), ("--ext4-defaults", null),
-            ("--write-back", null), ("--stop-at-violation", "Stop at the first finding."),
+            ("--write-back", null), ("--scheduler", null), ("--stop-at-violation", "Stop at the first finding."),
         ];
         var options = PlanOptions.Only([.. flags.Select(each => each.Flag)]);
         var seed = new Flag<long?>("--seed", "N", $"{seedDescription} Default: 1.");

@@ -2,6 +2,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Sweeps;
+using RaftTorture.Linux.Clocks;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Terminal;
 using RaftTorture.Running;
@@ -99,7 +100,7 @@ internal static class SweepProgress
         var output = console.Profile.Out.Writer;
         run = run with { Observe = Announce };
         if (!Sweep.IsFor(run.Plan))
-            return await run.RunAsync(interrupt);
+            return await RunOneAsync(run, interrupt);
         var sweep = Sweep.For(run);
         using var progress = new ProgressLine(console, LineInterval);
         (sweep.Jobs, sweep.Progress) = (jobs, line => progress.Show(line));
@@ -114,5 +115,20 @@ internal static class SweepProgress
             output.WriteLine($"{subject} one step at a time, files in {RunConclusion.Shown(directory.Path)}");
             return new NoObserver();
         }
+    }
+
+    /// <summary>Runs a single test under the seeded scheduler, or under the kernel's if the nodes do not work under that.</summary>
+    private static async Task<TestRunResult> RunOneAsync(TestRun run, CancellationToken interrupt)
+    {
+        if (run.Plan.Scheduler is not null || !Timekeeper.CanSeed)
+            return await run.RunAsync(interrupt);
+        var seeded = await (run with { Plan = run.Plan with { Scheduler = Schedulers.Seeded } }).RunAsync(interrupt);
+        var (record, hasStarted) = (seeded.Record, seeded.Record.Phases.Any(phase => phase.Phase == Phase.SetUp));
+        var isBroken = hasStarted && record.Verdict.Validity == Validity.Unknown && !record.Moves.Any(move => move.Kind == MoveKind.Scenario);
+        if (!isBroken || interrupt.IsCancellationRequested || seeded.StoreProblem is not null)
+            return seeded;
+        run.Warn("the test did not begin under the seeded scheduler, so it runs again under the kernel's, and will not repeat exactly");
+        Directory.Delete(seeded.Directory.Path, recursive: true);
+        return await (run with { Plan = run.Plan with { Scheduler = Schedulers.Kernel } }).RunAsync(interrupt);
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using System.Text.RegularExpressions;
 using RaftTorture.Campaigns;
 using RaftTorture.Lockstep;
@@ -52,6 +53,7 @@ internal static partial class ReproducerYaml
             ("failed-on", finding.FailedOn is { } build ? Quoted(build) : null),
             ("failed-with", finding.FailedWith is { } files ? Mapping([.. files.Select(e => (e.Key, (YamlNode?)Quoted(e.Value)))]) : null),
             ("options", List(finding.Options ?? [])),
+            ("recording", finding.Recording is { } recording ? Text(JsonSerializer.Serialize(recording, RunJson.Line)) : null),
         ];
         return Header + YamlFile.TextOf(Mapping(fields));
 
@@ -70,7 +72,7 @@ internal static partial class ReproducerYaml
         var fields = new YamlFieldReader(file, "a reproducer", YamlFile.RootOf(yaml, file))
             .Only([
                 "id", "title", "trigger", "needs", .. Tests, "steps", "snapshot-threshold", "trial", "after-rules", "write-back", "seed",
-                "reproduced", "failed-on", "failed-with", "options",
+                "reproduced", "failed-on", "failed-with", "options", "recording",
             ]);
         var id = fields.Demand("id");
         if (!Id().IsMatch(id))
@@ -89,6 +91,7 @@ internal static partial class ReproducerYaml
             FailedOn = fields.Text("failed-on"),
             FailedWith = fields.Fields("failed-with") is { } files ? files.Names.ToDictionary(path => path, files.Demand) : null,
             Options = fields.Has("options") ? fields.Texts("options") : null,
+            Recording = fields.Has("recording") ? RecordingOf(fields) : null,
             IsSaved = true,
         };
         finding = test switch
@@ -125,6 +128,21 @@ internal static partial class ReproducerYaml
         fields.Texts("needs").Except(RunConditions.Names).FirstOrDefault() is { } unknown
             ? throw fields.Refusal("needs", $"cannot have '{unknown}': choose from {string.Join(", ", RunConditions.Names)}")
             : [.. fields.Texts("needs")];
+
+    private static RunRecording RecordingOf(YamlFieldReader fields)
+    {
+        try
+        {
+            if (JsonSerializer.Deserialize<RunRecording>(fields.Demand("recording"), RunJson.Line) is { IsComplete: true } recording)
+                return recording;
+        }
+        catch (JsonException)
+        {
+            // It is refused below.
+        }
+
+        throw fields.Refusal("recording", "is damaged: restore it, or leave it out");
+    }
 
     private static FailureRate? RateOf(YamlFieldReader fields)
     {

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Artifacts;
+using RaftTorture.Engine.Sweeps;
 using RaftTorture.Lockstep;
 using RaftTorture.Running.Files;
 using RaftTorture.Running.Lockstep;
@@ -64,7 +65,7 @@ public static class ForecastRun
         stop.CancelAfter(limit);
 
         var plan = ForecastTrial.PlanFrom(template.Plan);
-        var schedule = new LockstepSchedule("the forecast", cluster => trial = ForecastTrial.Create(plan, cluster))
+        var schedule = new LockstepSchedule("the forecast", cluster => trial = ForecastTrial.Create(plan, cluster, new()))
         {
             Started = () => hasStarted = true,
             Learned = _ => NoteCalibration(),
@@ -80,11 +81,16 @@ public static class ForecastRun
         var forecast = trial is not null && (trial.Conductor.IsCalibrated || isTooSlow)
             ? Predict(trial, template with { Plan = plan }, calibrated ?? watch.Elapsed, jobs)
             : new() { WhyNoLockstep = RuleOutcome.WithBlocker(verdict.Summary, RuleOutcome.BlockerOf(verdict)), IsBroken = true };
-        forecast = forecast with { Failure = failure, Seconds = watch.Elapsed.TotalSeconds };
-        return new(new(0, verdict.Validity) { Forecast = forecast })
+        var profile = failure is null && trial is { Conductor.IsCalibrated: true } ? trial.Conductor.Profile.ForNextSweep() : null;
+        if (profile is { IsMeasured: true } && !interrupt.IsCancellationRequested)
         {
-            Habits = failure is null && trial is { Conductor.IsCalibrated: true } ? trial.Conductor.Profile.ForNextSweep() : null,
-        };
+            var problem = await new ExactReplay(template, run.Directory.Path).FindObstacleAsync(profile, interrupt);
+            profile = profile with { ReplayProblem = problem };
+            forecast = forecast with { Observations = [.. forecast.Observations, ForecastTrial.DescribeReplay(problem)] };
+        }
+
+        forecast = forecast with { Failure = failure, Seconds = watch.Elapsed.TotalSeconds };
+        return new(new(0, verdict.Validity) { Forecast = forecast }) { Habits = profile };
 
         void NoteCalibration()
         {

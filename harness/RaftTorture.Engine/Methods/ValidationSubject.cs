@@ -99,6 +99,19 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
         return plan;
     }
 
+    /// <summary>The plan of one replay of a finding of <c>rules</c> or <c>fuzz</c>: its recorded run, or else a run with a new seed.</summary>
+    public Plan PlanOf(Reproducer finding)
+    {
+        var plan = WithSystem(new Plan { Seed = finding.Seed, World = WorldCatalog.Lockstep });
+        if (finding.OwnRecording is { } recording)
+            return recording.ApplyTo(plan);
+        plan = plan with { WriteBack = finding.WritesBack, SnapshotThreshold = finding.SnapshotThreshold ?? plan.SnapshotThreshold };
+        if (finding.Rule is not { } rule)
+            return plan with { Episodes = [.. finding.Episodes] };
+        plan = plan with { Rules = [rule.Name], Trial = finding.Trial ?? 0 };
+        return finding.AfterRules is [] ? plan : plan with { AfterRules = [.. finding.AfterRules] };
+    }
+
     private IEnumerable<string> UntestedOptions() =>
         from option in system?.Options ?? []
         from value in option.Values

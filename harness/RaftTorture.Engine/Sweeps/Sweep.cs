@@ -4,6 +4,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Methods;
+using RaftTorture.Linux.Clocks;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
@@ -28,6 +29,9 @@ public abstract class Sweep
     /// <summary>How many trials may fail before one has calibrated the system. A failed start counts twice.</summary>
     private const int MaxFailedMeasurements = 3;
 
+    /// <summary>A shorter sweep without a failure does not find out whether the system repeats exactly, which takes two clusters.</summary>
+    private static readonly TimeSpan ShortSweep = TimeSpan.FromSeconds(15);
+
     private readonly Stopwatch _watch = Stopwatch.StartNew();
     private readonly Lazy<RunDirectory> _directory;
     private readonly Lock _gate = new();
@@ -35,6 +39,11 @@ public abstract class Sweep
     private readonly TaskCompletionSource _measured = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Dictionary<string, TestRunResult> _kept = [];
     private readonly TrialAdmission _admission;
+
+    /// <summary>The recordings of the kept trials that have failed under the seeded scheduler.</summary>
+    private readonly Dictionary<string, RunRecording> _recordings = [];
+
+    private Task? _replayCheck;
 
     /// <summary>Completes when the next trial has ended, which may give an idle job something to do.</summary>
     private TaskCompletionSource _trialEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -96,7 +105,7 @@ public abstract class Sweep
             return new(Case?.Number ?? 0, Validity.Unknown)
             {
                 Sentence = WhyNotRun,
-                Tests = [.. TestResult.WithEvidence(ledger.Entries, [.. Failures]), .. Search.ReplayResults],
+                Tests = [.. TestResult.WithEvidence(ledger.Entries, [.. Failures.Select(WithRecording)]), .. Search.ReplayResults],
                 Subjects = [.. Items(ledger)],
                 Lacks = [.. Lacks.Select(each => each.Id)],
             };
@@ -167,6 +176,7 @@ public abstract class Sweep
         if (Profile.IsMeasured)
             _measured.SetResult();
         await WorkInAllJobsAsync();
+        await MeasureRecordingsAsync(stop.Token);
         if (!Profile.IsMeasured && _first is { StartFailure: not null })
             return Finish(_first.Record.Verdict) with { StartFailure = _first.StartFailure };
         var cause = _whyUnmeasured is { } why ? $": {why}" : "";
@@ -300,22 +310,75 @@ public abstract class Sweep
         return directory;
     }
 
+    private Occurrence WithRecording(Occurrence seen)
+    {
+        var recording = _recordings.GetValueOrDefault(Path.GetFileName(seen.Directory));
+        return seen with { Reproducer = seen.Reproducer! with { Recording = recording is null ? null : recording with { Test = seen.Reproducer.Test } } };
+    }
+
+    /// <summary>Replays the recording of each finding once, so that the finding can say whether it replays exactly.</summary>
+    private async Task MeasureRecordingsAsync(CancellationToken stop)
+    {
+        var trials = Case is { IsComparison: true } ? [] : Failures.DistinctBy(seen => seen.Id).Select(seen => Path.GetFileName(seen.Directory));
+        try
+        {
+            await Parallel.ForEachAsync(trials.Distinct().ToList(), stop, async (trial, _) =>
+            {
+                if (_recordings.GetValueOrDefault(trial) is not { IsExact: null } recording)
+                    return;
+                var measured = await new ExactReplay(Template, _directory.Value.Path).MeasureAsync(recording, stop);
+                Enter(() => _recordings[trial] = measured);
+            });
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            // The remaining findings say that their replay was not tried.
+        }
+    }
+
+    /// <summary>Chooses the scheduler of a trial. The first that could have the seeded one checks it, and the others go on meanwhile.</summary>
+    private async Task<string> ChooseSchedulerAsync(SweepTrial trial, CancellationToken stop)
+    {
+        if ((trial.Plan.Scheduler ?? trial.Scheduler) is { } chosen)
+            return Timekeeper.CanSeed ? chosen : Schedulers.Kernel;
+        Task? check = null;
+        lock (_gate)
+        {
+            var isWorthIt = _watch.Elapsed > ShortSweep || Search.Ledger.Failures.Any();
+            if (isWorthIt && _replayCheck is null && Profile is { IsMeasured: true, ReplayProblem: null } && !Plan.StopAtViolation)
+                check = _replayCheck = Task.Run(CheckAsync, CancellationToken.None);
+        }
+
+        await (check ?? Task.CompletedTask);
+        return Profile.ReplayProblem == "" ? Schedulers.Seeded : Schedulers.Kernel;
+
+        async Task CheckAsync()
+        {
+            var problem = await new ExactReplay(Template, _directory.Value.Path).FindObstacleAsync(Profile, stop);
+            if (!stop.IsCancellationRequested)
+                Enter(() => Profile = Profile with { ReplayProblem = problem });
+        }
+    }
+
     private async Task RunAsync(SweepTrial trial, Func<string?> whyStopped, CancellationToken stop)
     {
+        var scheduler = await ChooseSchedulerAsync(trial, stop);
+        var seed = scheduler == Schedulers.Seeded ? trial.Plan.ClusterSeed ?? ExactReplay.NewSeed() : null;
+        var plan = trial.Plan with { Scheduler = scheduler, ClusterSeed = seed };
         var known = trial.IsOnBaseline ? _baselineProfile.ForComparisonWith(Profile) : Profile.ForComparisonWith(TestedProfile);
         SteppedTrial? stepped = null;
         var run = Template with
         {
-            Plan = trial.IsOnBaseline ? trial.Plan with { System = Baseline!.Plan.System } : trial.Plan,
+            Plan = trial.IsOnBaseline ? plan with { System = Baseline!.Plan.System } : plan,
             System = trial.IsOnBaseline ? Baseline!.System : Template.System,
             CreateDirectory = () => RunDirectory.At(Path.Combine(_directory.Value.Path, "trials", trial.Name)),
             Observe = _ => new NoObserver(),
             WritesReport = validity => validity == Validity.Invalid && !trial.IsOnBaseline && Template.WritesReport(validity),
             Warn = _trials == 0 && !known.IsMeasured ? Template.Warn : _ => { },
-            Schedule = new LockstepSchedule(trial.Name, cluster => stepped = trial.Create(cluster, known))
+            Schedule = new LockstepSchedule(trial.Name, CreateTrial)
             {
                 Started = ClusterStarted ?? (() => ReportState(known.IsMeasured ? "running its first tests" : "calibrating")),
-                Learned = trial.IsOnBaseline ? LearnBaseline : Learn,
+                Learned = trial.Recording is not null ? _ => { } : trial.IsOnBaseline ? LearnBaseline : Learn,
                 CompletePlan = trial.CompletePlan,
             },
         };
@@ -335,6 +398,8 @@ public abstract class Sweep
 
             var end = new TrialEnd(result.Record.Verdict, whyStopped(), result.Record.Phases[^1].TimeNs / 1e9) { Result = stepped?.Result };
             end = result.StoreProblem is null ? end : end with { Result = null };
+            if (seed is not null && stepped is not null && end.Verdict.Validity == Validity.Invalid)
+                end = end with { Recording = _recordings[trial.Name] = Record(result.Record, stepped) };
             var outcome = RuleOutcome.From(end.Verdict, end.Result, rule: null);
             _whyUnmeasured = Profile.IsMeasured ? null : RuleOutcome.WithBlocker(outcome.Why, outcome.Blocker);
             var line = $"{trial.Name} after {end.Seconds:0.0} s: {trial.Add(end)}";
@@ -345,6 +410,7 @@ public abstract class Sweep
             {
                 Delete(_kept[name]);
                 _kept.Remove(name);
+                _recordings.Remove(name);
             }
 
             var lines = line.Split('\n').Select(each => VisibleText.Of(each)); // They may quote a node.
@@ -352,6 +418,19 @@ public abstract class Sweep
             _directory.Value.Try(_directory.Value.Log, () => File.AppendAllText(_directory.Value.Log, entry));
             Changed?.Invoke(Tally, Result);
             Progress($"{_watch.Elapsed.TotalSeconds:0} s, cluster {++_trials}: {Tally.Full}");
+        }
+
+        SteppedTrial CreateTrial(ILockstepCluster cluster)
+        {
+            stepped = trial.Create(cluster, trial.Recording?.Inputs[0].Profile ?? known);
+            stepped.Recording = trial.Recording;
+            return stepped;
+        }
+
+        RunRecording Record(RunRecord failed, SteppedTrial ended)
+        {
+            var recording = RunRecording.Create(failed.Plan, seed!, ended, failed.Moves);
+            return recording with { IsExact = recording.Steps == trial.Recording?.Steps ? true : null };
         }
 
         bool TimedOutAtStart(TestRunResult attempt) =>
@@ -390,9 +469,10 @@ public abstract class Sweep
         }
 
         KeyValuePair<string, string>[] digest = Profile.DigestProblem is { } why ? [new("digest", $"ignored, because {why}")] : [];
+        KeyValuePair<string, string>[] replay = Profile.ReplayProblem is { } text ? [new("replay", ForecastTrial.DescribeReplay(text))] : [];
         var record = new RunRecord(
             Plan, [], [], [], [new(Phase.SetUp, 0), new(Phase.Done, (long)_watch.Elapsed.TotalNanoseconds)],
-            verdict with { Facts = [.. verdict.Facts, .. _first is null ? [] : Facts(_first), .. digest] },
+            verdict with { Facts = [.. verdict.Facts, .. _first is null ? [] : Facts(_first), .. digest, .. replay] },
             [.. environment, new(RepeatCommand.EnvironmentName, Template.Repeat)]);
         var directory = _directory.Value;
         if (_storeProblem is not null && verdict.Validity == Validity.Invalid)

@@ -19,6 +19,9 @@ internal sealed class Timekeeper : IDisposable
     /// <summary>The clock creeps forward at real time divided by 2 to this power. It must match <c>clock.c</c>.</summary>
     private const int SlowdownBits = 8;
 
+    /// <summary>How far the readings of a seeded clock can be ahead of it, with a margin. It must exceed that of <c>clock.c</c>.</summary>
+    public const long MaxAheadNs = 33_000_000;
+
     /// <summary>The layout of a reply, which must match <c>timekeeper.h</c>: its state, three counts, a name, and two disk calls.</summary>
     private const int NameBytes = 16, PathBytes = 1024, HeaderBytes = (4 * sizeof(long)) + NameBytes;
     private const int CallBytes = (4 * sizeof(long)) + NameBytes + PathBytes;
@@ -52,6 +55,7 @@ internal sealed class Timekeeper : IDisposable
         FailDisk,
         MoveWallClock,
         Park,
+        HandOver,
     }
 
     /// <inheritdoc cref="Request"/>
@@ -64,6 +68,18 @@ internal sealed class Timekeeper : IDisposable
 
     /// <summary>Why it does not work on this machine, or null if it does.</summary>
     public static string? WhyMissing => Missing.Value;
+
+    /// <summary>Whether this machine has the seeded scheduler.</summary>
+    public static bool CanSeed => WhyMissing is null && RuntimeInformation.ProcessArchitecture == Architecture.X64;
+
+    /// <summary>Decides the order of the program's threads and its random bytes; null to leave them to the kernel.</summary>
+    public ulong? Seed { get; init; }
+
+    /// <summary>With a <see cref="Seed"/>: the wall clock minus the monotonic one.</summary>
+    public long WallOffsetNs { get; init; }
+
+    /// <summary>Whether <see cref="HandOver"/> works. Every system call of the program stops then, which is slower.</summary>
+    public bool IsDebuggable { get; init; }
 
     public bool HasEnded { get; private set; }
 
@@ -109,7 +125,7 @@ internal sealed class Timekeeper : IDisposable
     /// <param name="hold">Which disk calls are held from the start.</param>
     public string[] Command(IReadOnlyList<string> command, long offsetNs, DiskHold hold = DiskHold.None) =>
     [
-        Program.Path, _name, $"{offsetNs}", $"{(int)hold}", _data, _callLog, _fileLog,
+        Program.Path, _name, $"{offsetNs}", $"{(int)hold}", _data, _callLog, _fileLog, $"{Seed}", $"{WallOffsetNs}", IsDebuggable ? "1" : "0",
         ExternalProgram.Locate(command[0]) ?? command[0], .. command.Skip(1),
     ];
 
@@ -127,6 +143,9 @@ internal sealed class Timekeeper : IDisposable
 
     /// <summary>Stops the threads that are running, until the next <see cref="Advance"/>.</summary>
     public void ParkBusyThreads() => Ask(Request.Park, 0);
+
+    /// <summary>Stops tracing the program, so that a debugger can attach. Only its clock stays under control.</summary>
+    public void HandOver() => Ask(Request.HandOver, 0);
 
     /// <summary>Shifts the wall clock by this total offset. The monotonic clock is unaffected.</summary>
     public void ShiftWallClock(long ns)

@@ -57,12 +57,12 @@ internal sealed record FormatDisk(string Device) : KernelRequest<EmptyReply>
     /// <summary>Runs mkfs. The file system gets no reserved blocks, because root could otherwise still write to a full disk.</summary>
     /// <remarks>
     /// The feature <c>encrypt</c> encrypts nothing by itself. It keeps newer kernels from caching files in large folios, which are written
-    /// back only as a whole, so that few writes would tear.
+    /// back only as a whole, so that few writes would tear. The hash seed is fixed, because it decides the order of a directory's entries.
     /// </remarks>
     internal static async Task FormatAsync(string path, KernelServices services, CancellationToken cancellation)
     {
-        var make = new RunProgram(
-            "mkfs.ext4", ["-q", "-F", "-m", "0", "-O", "encrypt", "-E", "lazy_itable_init=1,lazy_journal_init=1", path]);
+        const string options = "lazy_itable_init=1,lazy_journal_init=1,hash_seed=7261f774-7072-4475-b265-000000000001";
+        var make = new RunProgram("mkfs.ext4", ["-q", "-F", "-m", "0", "-O", "encrypt", "-E", options, path]);
         var end = (ProgramEnd)await make.DoAsync(services, cancellation);
         if (end.Code != 0)
             throw new KernelException($"{make.Program} exited with code {end.Code}: {end.Error}");

@@ -20,12 +20,21 @@ internal static class ForecastTrial
         WriteBack = true,
     };
 
-    /// <summary>A system on which no activity can run gets the test of a rule without prerequisites.</summary>
-    public static SteppedTrial Create(Plan plan, ILockstepCluster cluster)
+    /// <summary>The test that runs twice to show whether a system repeats exactly. It has clients, an election and a restart.</summary>
+    public static Plan PlanOfReplayCheck(Plan sweep) => PlanFrom(sweep) with
     {
-        var episodes = new EpisodeTrial(plan, cluster, new());
+        Rules = null,
+        Episodes = Episodes[^1..],
+        Nodes = sweep.IsFuzz ? sweep.Nodes : [.. sweep.Nodes.Take(Episode.NodeCount)],
+        StopAtViolation = false,
+    };
+
+    /// <summary>A system on which no activity can run gets the test of a rule without prerequisites.</summary>
+    public static SteppedTrial Create(Plan plan, ILockstepCluster cluster, SystemProfile known)
+    {
+        var episodes = new EpisodeTrial(plan, cluster, known);
         var rule = Rule.All.First(rule => rule.Prerequisites == RulePrerequisites.None);
-        return episodes.WhyUntestable() is null ? episodes : new RuleTrial(rule, plan, cluster, new());
+        return episodes.WhyUntestable() is null ? episodes : new RuleTrial(rule, plan, cluster, known);
     }
 
     /// <summary>Lists the rules and activities that lack a prerequisite.</summary>
@@ -70,6 +79,11 @@ internal static class ForecastTrial
             var writes => $"A follower installed a snapshot after it had missed {writes:N0} writes",
         };
     }
+
+    /// <inheritdoc cref="SystemProfile.ReplayProblem"/>
+    public static string DescribeReplay(string problem) => problem == ""
+        ? "One test took the same steps twice, so failures can replay exactly"
+        : $"Failures will not replay exactly, and the kernel schedules the nodes' threads, because {problem}";
 
     private static string? WhyNoPowerCut(Conductor c) => c.Abilities.WhyNoPowerCut ?? c.Processes.WhyPowerCutsMissed;
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
@@ -203,6 +204,9 @@ internal sealed record SystemProfile
     /// <summary>Whether an undisturbed cluster has shrunk to one voter, and has grown again; null before that was tried.</summary>
     public bool? ShrinksToOne { get; init; }
 
+    /// <summary>Why the system needs the kernel's scheduler; empty if its runs repeat exactly, and null until that is tested.</summary>
+    public string? ReplayProblem { get; init; }
+
     /// <summary>The measured times and behaviours, formatted for the report.</summary>
     public string Times => string.Join(", ", new[]
     {
@@ -230,6 +234,9 @@ internal sealed record SystemProfile
             : audience.Edit("If the system's design prevents it, list it under 'expected.gaps'");
         return guess is null ? $"its setup failed: {why}" : $"its setup failed: {why}. {guess}";
     }
+
+    /// <summary>Unlike <c>Equals</c>, it compares the contents of the collections.</summary>
+    public bool HasSameValues(SystemProfile other) => JsonSerializer.Serialize(this) == JsonSerializer.Serialize(other);
 
     public int Ticks(double elections) => (int)Math.Ceiling(elections * ElectionNs / TickNs);
 

@@ -33,6 +33,10 @@ internal sealed class StallCheck(Conductor c)
 
     /// <summary>The reason that this check has given for an inconclusive test; null for none.</summary>
     private string? _doubt;
+
+    /// <summary>A seeded run counts only its own pauses as real time, so that its number of ticks does not depend on the machine.</summary>
+    private long _sleptNs;
+
     /// <param name="sinceHealNs">How long the nodes have waited on their clocks since the last fault was healed.</param>
     /// <exception cref="FindingException">The limit is reached.</exception>
     public void Check(Deadline wait, long sinceHealNs, Member[] nodes, Func<string> whatFailed)
@@ -52,8 +56,9 @@ internal sealed class StallCheck(Conductor c)
         }
 
         var isConfirmed = !wait.WaitsInRealTime || c.KnownStalls.Contains(symptom.Id);
-        if (!isConfirmed && c.Cluster.ElapsedNs - _startNs <= c.LivenessNs)
+        if (!isConfirmed && (c.Abilities.IsSeeded ? _sleptNs : c.Cluster.ElapsedNs - _startNs) <= c.LivenessNs)
         {
+            _sleptNs += SleepNs;
             c.Cluster.Sleep(SleepNs);
             return;
         }

@@ -219,6 +219,9 @@ internal sealed record LockstepAbilities(
     /// <summary>Whether each client is a process, which is replaced after an unknown outcome.</summary>
     public bool HasClientProgram { get; init; }
 
+    /// <summary>Whether the nodes run under the seeded scheduler, so that no step may depend on real time.</summary>
+    public bool IsSeeded { get; init; }
+
     /// <summary>Null if values may have any size.</summary>
     public int? MaxValueBytes { get; init; }
 

@@ -20,7 +20,7 @@ internal sealed class EpisodeReplay
     /// The first test at other steps in which every fault fired. It replaces the original if the faults never fire at their recorded steps.
     /// </summary>
     private ImmutableArray<Episode>? _firing;
-    private bool _hasShifted;
+    private bool _hasShifted, _hasBegunRecording, _isRecordingRunning;
 
     /// <param name="known">Findings that have the same episodes.</param>
     public EpisodeReplay(IReadOnlyList<Reproducer> known)
@@ -45,7 +45,21 @@ internal sealed class EpisodeReplay
     public bool WantsTrial()
     {
         var wantsPass = _missed < MaxMisses + _passed && _passed + _running < _wanted;
-        return !HasFailed && (_steps.Waiting > 0 || wantsPass);
+        return !HasFailed && !_isRecordingRunning && (_steps.Waiting > 0 || wantsPass);
+    }
+
+    /// <summary>Returns whether the recorded run is due. It comes first and alone, because on its own build it fails again.</summary>
+    public bool BeginRecording()
+    {
+        if (_hasBegunRecording || Known[0].OwnRecording is null)
+            return false;
+        return _hasBegunRecording = _isRecordingRunning = true;
+    }
+
+    public void EndRecording(IEnumerable<FailureShrinker> failures)
+    {
+        _isRecordingRunning = false;
+        _failures.AddRange(failures);
     }
 
     /// <returns>The episodes to run, and their test if they belong to the <see cref="StepSearch"/>.</returns>

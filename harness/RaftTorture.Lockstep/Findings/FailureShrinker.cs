@@ -19,6 +19,9 @@ internal sealed record EpisodeFailure(ImmutableArray<Episode> Episodes, TrialFai
     /// <summary>The steps that each of the episodes has reached.</summary>
     public IReadOnlyList<IReadOnlyList<SeenStep>> Steps { get; init; } = [];
 
+    /// <inheritdoc cref="TrialEnd.Recording"/>
+    public RunRecording? Recording { get; init; }
+
     /// <summary>Creates the reproducer that runs these episodes with the settings of its trial.</summary>
     public Reproducer ToReproducer(IEnumerable<Episode> episodes) => new(Symptom, Seed: 1)
     {
@@ -26,6 +29,7 @@ internal sealed record EpisodeFailure(ImmutableArray<Episode> Episodes, TrialFai
         Episodes = [.. episodes.Select(episode => $"{episode}")],
         SnapshotThreshold = SnapshotThreshold,
         WritesBack = WritesBack,
+        Recording = Recording,
     };
 }
 
@@ -110,6 +114,11 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
         ],
         WithExt4Defaults = _ext4.Result,
     };
+
+    /// <summary>
+    /// Whether the next attempt needs the kernel's scheduler, as a race may. The first does not, so that the failure can get a recording.
+    /// </summary>
+    public bool NeedsKernelScheduler => Attempts > 0 && Failure.Recording is null;
 
     /// <summary>Whether the attempt that <see cref="PlanNext"/> has chosen needs disks with ext4's default mount options.</summary>
     public bool WantsExt4Defaults => _next is { HasExt4Defaults: true };

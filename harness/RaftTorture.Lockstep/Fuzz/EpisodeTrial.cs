@@ -26,11 +26,11 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
     private const int MaxEarlierKeys = 16;
 
     private readonly List<string> _earlierKeys = [];
-    private readonly Episode[] _episodes = planned is not null ? [planned] : [.. (plan.Episodes ?? []).Select(Episode.Parse)];
+    private Episode[] _episodes = planned is not null ? [planned] : [.. (plan.Episodes ?? []).Select(Episode.Parse)];
     private EpisodeRun? _firstStart, _last;
 
     /// <summary>In a search: takes the outcome of each episode, and gives the next one or null. The plan has only the first.</summary>
-    public Func<EpisodeOutcome, Episode?>? AskForNext { get; init; }
+    public Func<EpisodeOutcome, Episode?>? AskForNext { get; set; }
 
     /// <summary>The outcomes of the episodes that have ended without a finding, in order.</summary>
     public List<EpisodeOutcome> Outcomes { get; } = [];
@@ -63,6 +63,13 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
     protected override Action? StartLast =>
         _episodes is [{ Activity.IsFirstStart: true } first, ..] && WhyUntestable(first) is null ? () => RunFirstStart(first) : null;
 
+    /// <summary>The recording of a search has its own episodes, because a search skips some checks and aims its faults.</summary>
+    protected override void TakeFirstInput()
+    {
+        if (TakeInput(() => AskForNext is null ? null : planned) is { } first && Recording is not null)
+            (_episodes, AskForNext) = ([first], _ => null);
+    }
+
     protected override void RunScenario()
     {
         (Conductor.RunsEpisodes, Conductor.IsSearching) = (true, AskForNext is not null);
@@ -78,7 +85,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
 
             Conductor.Checks.ThrowDeferredFinding();
             Outcomes.Add(outcome);
-            episode = isUsable ? _episodes.ElementAtOrDefault(Begun) ?? AskForNext?.Invoke(outcome) : null;
+            episode = isUsable ? _episodes.ElementAtOrDefault(Begun) ?? TakeInput(() => AskForNext?.Invoke(outcome)) : null;
         }
 
         Situation = Outcomes.Find(outcome => outcome.WhyNot is not null) is not { WhyNot: { } why } first

@@ -23,6 +23,9 @@ internal sealed class FuzzSearch(
     /// <summary>How often an inconclusive episode is repeated. A repeat in which its fault is not triggered decides nothing.</summary>
     private const int MaxRepeats = 4;
 
+    /// <summary>One cluster of the search in this many keeps the kernel's scheduler, which also switches threads between system calls.</summary>
+    private const int KernelOneIn = 3;
+
     /// <summary>How many failures may wait for replays, and how many inconclusive trials are kept. Each has files on the disk.</summary>
     private const int MaxBacklog = 24;
 
@@ -51,7 +54,7 @@ internal sealed class FuzzSearch(
     private readonly int _givenResults = compared?.Current.Count ?? 0;
 
     private Replays? _compared = compared;
-    private int _trials;
+    private int _trials, _searches;
     private bool _hasStayedInconclusive, _writesBack;
 
     public EpisodeSearch Episodes => episodes;
@@ -102,17 +105,41 @@ internal sealed class FuzzSearch(
             return Compare(comparison);
         if (Triage.Next(episodes.HasTime()) is { } failure)
             return Shrink(failure);
+        if (_replays.Find(each => !HasBaseline && each.BeginRecording()) is { } recorded)
+            return RepeatExactly(recorded);
         if (_replays.Where(each => each.WantsTrial()).MinBy(each => (each.Trials, each.Cost)) is { } replay)
         {
             var (known, moved) = replay.Begin();
             var (threshold, writesBack) = (replay.Known[0].SnapshotThreshold, replay.Known[0].WritesBack);
-            return Create("replay", new(known), ended => EndReplay(replay, moved, ended), writesBack, threshold);
+            return Create("replay", new(known), ended => EndReplay(replay, moved, ended), writesBack, threshold) with
+            {
+                Scheduler = replay.Known[0].Scheduler,
+            };
         }
 
         if (_repeats.TryDequeue(out var again))
             return Create("repeat", episodes.Repeat(again), EndSearch, _writesBack);
-        return MayBeginEpisode() && episodes.Next(HasCostlyStarts) is { } batch ? Create("search", batch, EndSearch, _writesBack) : null;
+        if (!MayBeginEpisode() || episodes.Next(HasCostlyStarts) is not { } batch)
+            return null;
+
+        // A test of scale ends by real time, so it would not repeat anyway.
+        var keepsKernel = ++_searches % KernelOneIn == 0 || batch.Episodes[0].Activity.TestsScale;
+        return Create("search", batch, EndSearch, _writesBack) with { Scheduler = keepsKernel ? Schedulers.Kernel : null };
     }
+
+    /// <summary>Only a failure counts. A pass shows nothing, because another build takes other steps with the same seed.</summary>
+    private SweepTrial RepeatExactly(EpisodeReplay replay)
+    {
+        var recording = replay.Known[0].OwnRecording!;
+        var batch = new EpisodeBatch([.. (recording.Plan.Episodes ?? []).Select(Episode.Parse)]);
+        return Create("recorded", batch, End, recording.Plan.WriteBack, recording: recording);
+
+        void End(EndedTrial ended) => replay.EndRecording(Record(ended.Failures, failure => TriggerOf(replay, failure)));
+    }
+
+    /// <summary>Returns the trigger of a failure that is the replay of an explained finding, and otherwise null.</summary>
+    private static TriggerEvidence? TriggerOf(EpisodeReplay replay, EpisodeFailure failure) => replay.Known
+        .FirstOrDefault(known => (known.IsSaved || known.Trigger is { IsTested: true }) && EpisodeReplay.IsSame(known, failure))?.Trigger;
 
     /// <summary>Returns the comparison with the baseline that gets the next trial; null if none is waiting.</summary>
     private BaselineComparison? NextComparison()
@@ -157,7 +184,10 @@ internal sealed class FuzzSearch(
     {
         var (isOnBaseline, test) = (comparison.IsOnBaseline, comparison.Test);
         var purpose = isOnBaseline ? "baseline" : "again";
-        return Create(purpose, new(comparison.Begin()), End, test.WritesBack, test.SnapshotThreshold, isOnBaseline: isOnBaseline);
+        return Create(purpose, new(comparison.Begin()), End, test.WritesBack, test.SnapshotThreshold, isOnBaseline: isOnBaseline) with
+        {
+            Scheduler = test.Scheduler,
+        };
 
         void End(EndedTrial ended)
         {
@@ -175,8 +205,9 @@ internal sealed class FuzzSearch(
     private SweepTrial Shrink(FailureShrinker failure)
     {
         var (first, attempt) = (failure.First, new EpisodeBatch(failure.BeginAttempt()));
-        return Create(
+        var trial = Create(
             "shrink", attempt, ended => EndAttempt(failure, ended), first.WritesBack, first.SnapshotThreshold, failure.WantsExt4Defaults);
+        return trial with { Scheduler = failure.NeedsKernelScheduler ? Schedulers.Kernel : null };
     }
 
     /// <summary>The outcomes of the episodes that a trial has ended, and of the one in which it got stuck.</summary>
@@ -235,10 +266,10 @@ internal sealed class FuzzSearch(
 
     private SweepTrial Create(
         string purpose, EpisodeBatch batch, Action<EndedTrial> record, bool writesBack, int? snapshotThreshold = null,
-        bool hasExt4Defaults = false, bool isOnBaseline = false)
+        bool hasExt4Defaults = false, bool isOnBaseline = false, RunRecording? recording = null)
     {
         var name = $"{purpose}-{++_trials}";
-        var own = PlanOf(batch.Episodes, snapshotThreshold) with
+        var own = recording?.ApplyTo(plan) ?? PlanOf(batch.Episodes, snapshotThreshold) with
         {
             Ext4Defaults = plan.Ext4Defaults || hasExt4Defaults,
             WriteBack = plan.WriteBack || writesBack,
@@ -248,6 +279,7 @@ internal sealed class FuzzSearch(
         {
             CompletePlan = begun => begun with { Episodes = PlanOf(AsRun()).Episodes },
             IsOnBaseline = isOnBaseline,
+            Recording = recording,
         };
 
         ImmutableArray<Episode> AsRun() => trial?.AsRun(batch.Episodes) ?? batch.Episodes;
@@ -283,6 +315,7 @@ internal sealed class FuzzSearch(
                 {
                     SnapshotThreshold = own.SnapshotThreshold,
                     WritesBack = own.WriteBack,
+                    Recording = end.Recording,
                     Steps = [.. trial?.Steps.Take(begun.Length) ?? []],
                 }),
             ];
@@ -350,9 +383,7 @@ internal sealed class FuzzSearch(
     {
         if (moved is not null && ended is { IsCutShort: true, Failures: [] })
             return; // The test stays pending, so the passes do not count without it.
-        var explained =
-            replay.Known.Where(known => (known.IsSaved || known.Trigger is { IsTested: true }) && moved is not { IsSurvey: true });
-        var findings = Record(ended.Failures, failure => explained.FirstOrDefault(known => EpisodeReplay.IsSame(known, failure))?.Trigger);
+        var findings = Record(ended.Failures, failure => moved is { IsSurvey: true } ? null : TriggerOf(replay, failure));
         replay.End(moved, ended.Outcomes, findings);
         if (moved is not null || ended.Outcomes is not [.., var last] || !(last.IsInconclusive || last.WhyNot is null))
             return;

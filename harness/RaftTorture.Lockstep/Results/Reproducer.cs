@@ -46,6 +46,10 @@ public sealed record Reproducer(string Id, long Seed)
     /// <summary>How often its replays have failed; null if that was not measured.</summary>
     public FailureRate? Rate { get; init; }
 
+    /// <summary>A run of it that failed under the seeded scheduler; null if there is none. Its replays then use the kernel's.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RunRecording? Recording { get; init; }
+
     /// <summary>The fingerprint of the build on which it last failed; null if that is not known.</summary>
     public string? FailedOn { get; init; }
 
@@ -127,6 +131,13 @@ public sealed record Reproducer(string Id, long Seed)
     public int PassesToClear => World == "sim"
         ? 1
         : FailureRate.PassesToClear(Method == Lockstep.Method.Check ? new(3, 3) : Rate);
+
+    /// <summary>The <see cref="Recording"/>, unless a user has changed the test since.</summary>
+    [JsonIgnore]
+    public RunRecording? OwnRecording => Recording?.Test == Test ? Recording : null;
+
+    /// <summary>The scheduler under which it has failed, and with which its rate was measured.</summary>
+    internal string Scheduler => Recording is null ? Schedulers.Kernel : Schedulers.Seeded;
 
     internal Rule? Rule => Lockstep.Rule.Find(RuleName);
 

@@ -35,6 +35,9 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     /// <summary>The tests that confirm a failure which <see cref="Triggers.SuggestsWriteBack"/>, and so must not have that.</summary>
     private readonly HashSet<RuleTest> _withoutWriteBack = [];
 
+    /// <summary>The rules whose recorded failure has been run again.</summary>
+    private readonly HashSet<Rule> _recorded = [];
+
     private int _extraTrials;
     private bool _writesBack;
 
@@ -119,11 +122,16 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
         var (choice, rule) = (first.Choice, first.Tally.Rule);
         first.Tally.Begin(choice);
         var name = $"{rule.Name}-{choice.Number}{(choice.Purpose is { } purpose ? $"-{purpose}-{++_extraTrials}" : "")}";
-        var own = PlanOf(first);
+        var replayed = replays?.FirstOrDefault(known => known.Rule == rule);
+        var isFirstReplay = !isComparison && replayed?.Trial == choice.Number && _recorded.Add(rule);
+        var recording = isFirstReplay ? replayed!.OwnRecording : null;
+        var own = recording?.ApplyTo(plan) ?? PlanOf(first);
         List<WantedTest> tests = [first];
         RuleTrial? trial = null;
         return new SweepTrial(name, own, Create, end => choice.IsWeaker ? AddWeaker(first, name, end) : AddAll(tests, name, trial, end))
         {
+            Scheduler = replayed?.Scheduler,
+            Recording = recording,
             CompletePlan = begun => tests is not [_, .., var last] ? begun : begun with
             {
                 Rules = [last.Test.Rule.Name],
@@ -264,8 +272,10 @@ internal sealed class RuleSearch(Plan plan, IReadOnlyList<Rule> rules, IReadOnly
     private static RuleTally CreateTally(Rule rule, IEnumerable<Reproducer> replays, bool isComparison)
     {
         var tally = new RuleTally(rule) { CountsFailures = isComparison };
+
+        // A pass of the recorded run does not count, because another build takes other steps with the same seed.
         foreach (var known in replays.Where(each => each.Rule == rule))
-            tally.WantPasses(known.Trial, known.WantedPasses);
+            tally.WantPasses(known.Trial, known.WantedPasses + (known.OwnRecording is null || isComparison ? 0 : 1));
         return tally;
     }
 

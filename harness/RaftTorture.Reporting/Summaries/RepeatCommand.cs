@@ -162,6 +162,7 @@ public static class RepeatCommand
         .. Unless("--snapshot-threshold", Text(plan.SnapshotThreshold), Text(usual.SnapshotThreshold)),
         .. Unless("--time-limit", Text(plan.TimeLimitSeconds), Text(usual.TimeLimitSeconds)),
         .. Unless("--liveness-limit", plan.GivenLivenessSeconds is { } limit ? Text(limit) : "", ""),
+        .. Unless("--scheduler", $"{plan.Scheduler}", ""),
         .. plan.Ext4Defaults ? new[] { "--ext4-defaults" } : [],
         .. plan.WriteBack ? new[] { "--write-back" } : [],
         .. plan.StopAtViolation ? new[] { "--stop-at-violation" } : [],

@@ -1,6 +1,8 @@
+using System.Net;
 using RaftTorture.Lockstep;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Nodes;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Running.Lockstep;
 
@@ -9,6 +11,9 @@ internal interface ISteppedWorld : ISteppedNodes
 {
     /// <inheritdoc cref="LockstepAbilities.OwnsClocks"/>
     bool OwnsClocks { get; }
+
+    /// <summary>Null under the kernel's scheduler.</summary>
+    ClusterSeed? Seed { get; }
 
     /// <summary>How time is controlled, for the report.</summary>
     string ClockMethod { get; }
@@ -45,12 +50,21 @@ internal interface ISteppedWorld : ISteppedNodes
     /// <returns>Whether a byte was held.</returns>
     bool FinishSlowRequest();
 
+    /// <summary>Under the seeded scheduler, waits until the client that has begun has sent its request. No node gets it yet.</summary>
+    void AwaitClient(TimeSpan timeout);
+
     /// <summary>Relays client traffic until each client has finished, or is waiting for an idle node.</summary>
     /// <param name="until">Ends the wait earlier.</param>
     void AwaitClients(TimeSpan timeout, Task? until = null);
 
     /// <summary>Waits for traffic, relays that of clients, and lets the nodes respond.</summary>
     void Serve(TimeSpan timeout);
+
+    /// <summary>Where a user finds a node. Its process id is that of its server, or 0 while it is down.</summary>
+    (int Pid, IPAddress Address, string Data) Locate(string node);
+
+    /// <summary>Stops tracing a node's current processes, so that a debugger can attach.</summary>
+    void HandOver(string node);
 }
 
 /// <summary>

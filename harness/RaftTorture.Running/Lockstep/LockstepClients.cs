@@ -53,6 +53,8 @@ internal sealed class LockstepClients(ICluster cluster, ISteppedWorld world, His
             return;
         call.Abandon.Cancel();
         call.Task.GetAwaiter().GetResult();
+        if (world.Seed is not null && _calls.Remove(call))
+            DisposeCall(call); // A client program must have ended by now, so that the node sees that in this step.
         world.Serve(TimeSpan.Zero); // This closes its connection before a response can arrive that nobody would read.
     }
 
@@ -138,6 +140,7 @@ internal sealed class LockstepClients(ICluster cluster, ISteppedWorld world, His
         var (request, abandon) = (new Request(node, operation), new CancellationTokenSource());
         world.ClientBegins(isSlow);
         _calls.Add(new Call(request, process, client, abandon, PerformAsync(request, process, client, abandon.Token)));
+        world.AwaitClient(StartTimeout);
         return _calls[^1];
     }
 

@@ -15,6 +15,9 @@ internal sealed class MemoryConnection(Action<byte[]> written) : Stream
     private ReadOnlyMemory<byte> _first;
     private bool _hasEnded, _isDisposed;
 
+    /// <summary>The first request, until the client reads. Another thread writes it in parts, and the node must get it whole.</summary>
+    private List<byte>? _firstRequest = [];
+
     /// <summary>The open relays of this process, by the address of their node.</summary>
     public static ConcurrentDictionary<(string Host, int Port), Func<MemoryConnection>> Listeners { get; } = new();
 
@@ -64,6 +67,8 @@ internal sealed class MemoryConnection(Action<byte[]> written) : Stream
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
+        if (Interlocked.Exchange(ref _firstRequest, null) is [_, ..] request)
+            written([.. request]);
         while (true)
         {
             Task arrival;
@@ -88,7 +93,9 @@ internal sealed class MemoryConnection(Action<byte[]> written) : Stream
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
-        if (!buffer.IsEmpty)
+        if (_firstRequest is { } request)
+            request.AddRange(buffer.Span);
+        else if (!buffer.IsEmpty)
             written(buffer.ToArray());
         return ValueTask.CompletedTask;
     }

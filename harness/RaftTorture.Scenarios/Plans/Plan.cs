@@ -180,6 +180,12 @@ public sealed record Plan
     /// <summary>With <see cref="Trial"/>, the tests that run first on the same cluster, such as <c>one-vote/0</c>; null for none.</summary>
     public ImmutableArray<string>? AfterRules { get; init; }
 
+    /// <summary>
+    /// In the <c>lockstep</c> world, who orders the threads of a node: <c>seeded</c> or <c>kernel</c>. Null leaves the choice to a search,
+    /// and is <c>kernel</c> for a single test.
+    /// </summary>
+    public string? Scheduler { get; init; }
+
     /// <summary>Whether the nodes' disks have ext4's default mount options, with which a power cut loses less.</summary>
     public bool Ext4Defaults { get; init; }
 
@@ -251,6 +257,12 @@ public sealed record Plan
 
     /// <summary>The <see cref="LivenessSeconds"/> that the user has set; null for the default.</summary>
     internal double? GivenLivenessSeconds { get; init; }
+
+    /// <summary>For the seeded scheduler; null derives it from <see cref="Seed"/> and today's date.</summary>
+    internal ClusterSeed? ClusterSeed { get; init; }
+
+    /// <summary>Whether a node in lockstep can be handed to a debugger.</summary>
+    internal bool IsDebuggable { get; init; }
 
     internal bool IsFuzz => Activities is not null || Episodes is not null;
 

@@ -6,6 +6,7 @@ using RaftTorture.Checking.Histories;
 using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
+using RaftTorture.Running.Lockstep;
 using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Workloads;
 
@@ -24,9 +25,10 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
 
     private static readonly TimeSpan StderrTimeout = TimeSpan.FromSeconds(1);
 
+    private readonly Lock _gate = new();
     private Process? _program;
     private BoundedLineReader _answers = new(Stream.Null, 0);
-    private Task<string> _stderr = Task.FromResult("");
+    private Task<string> _stderr = Task.FromResult(""), _ended = Task.FromResult("");
 
     /// <summary>The longest time that the program may need for its first answer.</summary>
     public TimeSpan StartTimeout { get; init; } = ReadyForm.UsualPatience;
@@ -123,11 +125,17 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
 
     /// <summary>May be called concurrently by a timed-out operation and by disposal.</summary>
     /// <returns>What the program wrote to its standard error.</returns>
-    private async Task<string> EndAsync()
+    private Task<string> EndAsync()
     {
-        if (Interlocked.Exchange(ref _program, null) is not { } program)
-            return "";
+        lock (_gate)
+            return Interlocked.Exchange(ref _program, null) is { } program ? _ended = KillAsync(program) : _ended;
+    }
+
+    private async Task<string> KillAsync(Process program)
+    {
         program.KillTree();
+        await program.WaitForExitAsync().EndsWithinAsync(StderrTimeout);
+
         // A process that it left behind may keep the stream open.
         var stderr = await _stderr.EndsWithinAsync(StderrTimeout) ? Secrets.Known.OmitFrom(await _stderr) : "";
         program.Dispose();
@@ -222,8 +230,7 @@ internal sealed class RoleQuery(ImmutableArray<string> command, string node, Cli
         await _turn.WaitAsync(cancellation);
         try
         {
-            using var soon = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-            soon.CancelAfter(Limit);
+            using var soon = StepClock.WithTimeout(Limit, cancellation);
             await _question.WaitAsync(soon.Token); // Wait for an earlier caller's query, whose answer is outdated.
             _question = AskProgramAsync(request);
             var answer = await _question.WaitAsync(soon.Token);

@@ -8,6 +8,7 @@ using RaftTorture.Checking.Histories;
 using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
+using RaftTorture.Running.Lockstep;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Nodes;
@@ -532,7 +533,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     {
         var call = request.Grpc!;
         var client = request.GrpcClientFor(node, call.ExampleWords.ToImmutableDictionary().SetItems(WordsOf(node)));
-        for (var start = Stopwatch.GetTimestamp(); ; await Task.Delay(StepInterval, cancellation))
+        for (var start = Stopwatch.GetTimestamp(); ; await StepClock.DelayAsync(StepInterval, cancellation))
         {
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
             deadline.CancelAfter(ReadyPatience);
@@ -560,13 +561,13 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         if (step.IsEmpty)
             return;
         ImmutableArray<string> command = [.. NodeWords.Fill(step, target, node, all)];
-        var start = Stopwatch.GetTimestamp();
+        var start = StepClock.Now;
         CommandResult result;
         while ((result = await RunWords.TryRunAsync(command, ReadyPatience, cancellation)).WhyFailed is { } why)
         {
-            if (Stopwatch.GetElapsedTime(start) > ReadyPatience)
+            if (StepClock.Now - start > ReadyPatience)
                 throw new ClusterException($"{what} did not succeed within {ReadyPatience.TotalSeconds} s: {why}");
-            await Task.Delay(StepInterval, cancellation);
+            await StepClock.DelayAsync(StepInterval, cancellation);
         }
 
         foreach (var (name, location) in target.Saved)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using RaftTorture.Kv.Api;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Running.Lockstep;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems.Http;
@@ -150,8 +151,7 @@ internal sealed class CommandAdminApi(TargetFile target, NodeEndpoint endpoint, 
             return new AdminReply.Refused($"'operator' has no '{name}'");
         var words = NodeWords.ForMember(member, target, endpoint, all);
         string[] line = [.. command.Arguments.SelectMany(argument => argument.Words).Select(word => word.Fill(words))];
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(Timeout);
+        using var limit = StepClock.WithTimeout(Timeout, cancellation);
         var why = command switch
         {
             { Call: { } call } => await WhyCallFailedAsync(call, words, limit.Token),

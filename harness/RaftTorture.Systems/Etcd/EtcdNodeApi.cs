@@ -17,14 +17,14 @@ internal sealed class EtcdNodeApi(NodeQuestions questions, NodeEndpoint endpoint
 
     public async Task<NodeStatusDto?> StatusAsync(CancellationToken cancellation)
     {
-        var members = MembersAsync(cancellation);
         if (await EtcdStatus.AskAsync(questions, endpoint, cancellation) is not { } status)
             return null;
+        var members = await MembersAsync(cancellation);
         var role = status.IsLeader ? "leader" : "follower";
         return new NodeStatusDto(endpoint.Node, status.Term, role, status.Committed, status.Applied, null, 0)
         {
-            Voters = [.. from member in await members where !member.IsLearner select member.Node],
-            Learners = [.. from member in await members where member.IsLearner select member.Node],
+            Voters = [.. from member in members where !member.IsLearner select member.Node],
+            Learners = [.. from member in members where member.IsLearner select member.Node],
         };
     }
 

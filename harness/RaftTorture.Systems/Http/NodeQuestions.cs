@@ -20,6 +20,7 @@ internal sealed class NodeQuestions(TimeSpan? patience = null) : IDisposable
         UseProxy = false,
         AutomaticDecompression = DecompressionMethods.All,
         ConnectCallback = MemoryConnection.ConnectAsync,
+        PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan, // A node in lockstep would see the close at a varying step.
     })
     { MaxResponseContentBufferSize = HttpOutcome.MaxBodyBytes };
 
@@ -80,6 +81,8 @@ internal sealed class PagePoller(TimeSpan limit) : IDisposable
     public async Task<HttpOutcome.Answered?> AskWithAsync(
         string node, Func<NodeQuestions, CancellationToken, Task<HttpOutcome.Answered?>> askAsync, CancellationToken cancellation)
     {
+        if (StepClock.IsInUse)
+            return await NoAnswerErrors.AskWithinAsync(limit, soon => askAsync(_questions, soon), cancellation);
         var wait = NodeQuestions.DefaultTimeout + (2 * _latest.GetValueOrDefault(node).Latency);
         try
         {

@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
 using RaftTorture.Kv.Api;
+using RaftTorture.Running.Lockstep;
 
 namespace RaftTorture.Systems.Reference;
 
@@ -43,8 +44,7 @@ internal sealed class AdminApi(HttpClient http, Uri address, string token) : IAd
     /// <summary>Without a valid answer the outcome of the request is unknown.</summary>
     private async Task<AdminReply> PostAsync(string path, string json, CancellationToken cancellation)
     {
-        using var soon = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        soon.CancelAfter(RequestTimeout);
+        using var soon = StepClock.WithTimeout(RequestTimeout, cancellation);
         using var body = new StringContent(json, Encoding.UTF8, "application/json");
         using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(address, path)) { Content = body };
         request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);

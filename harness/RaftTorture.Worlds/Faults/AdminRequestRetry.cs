@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using RaftTorture.Kv.Api;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Running.Lockstep;
 
 namespace RaftTorture.Worlds.Faults;
 
@@ -16,9 +16,9 @@ internal sealed class AdminRequestRetry
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
     private readonly TimeSpan _stallTimeout;
-    private readonly long _start = Stopwatch.GetTimestamp();
+    private readonly TimeSpan _start = StepClock.Now;
     private readonly List<(string Words, int Times)> _replies = [];
-    private long _lastProgress = Stopwatch.GetTimestamp();
+    private TimeSpan _lastProgress = StepClock.Now;
     private object? _state;
     private string? _missing;
 
@@ -37,14 +37,14 @@ internal sealed class AdminRequestRetry
                     false, $"not confirmed within {retry.ElapsedMs:0} ms{(retry._missing is null ? "" : $": {retry._missing}")}");
             if (effect is not null)
                 return effect with { Evidence = retry.WithReplies(effect.Evidence) };
-            await Task.Delay(Pause, cancellation);
+            await StepClock.DelayAsync(Pause, cancellation);
         }
     }
 
-    public double ElapsedMs => Stopwatch.GetElapsedTime(_start).TotalMilliseconds;
+    public double ElapsedMs => (StepClock.Now - _start).TotalMilliseconds;
 
-    private bool HasStalled => Stopwatch.GetElapsedTime(_lastProgress) > _stallTimeout
-        || (Stopwatch.GetElapsedTime(_start) is var elapsed && elapsed > MinTotalTimeout && elapsed > 1.5 * _stallTimeout);
+    private bool HasStalled => StepClock.Now - _lastProgress > _stallTimeout
+        || (StepClock.Now - _start is var elapsed && elapsed > MinTotalTimeout && elapsed > 1.5 * _stallTimeout);
 
     /// <summary>Reports the current state of the request. A state that differs from the last one counts as progress.</summary>
     /// <param name="lack">What is still missing in this state. It appears in the evidence if the request is abandoned.</param>
@@ -52,7 +52,7 @@ internal sealed class AdminRequestRetry
     {
         _missing = lack;
         if (!state.Equals(_state))
-            _lastProgress = Stopwatch.GetTimestamp();
+            _lastProgress = StepClock.Now;
         _state = state;
     }
 
@@ -97,16 +97,16 @@ internal sealed class EffectDelay(TimeSpan usual, TimeSpan max)
     /// <returns>The effect; null if it was not observed.</returns>
     public async Task<T?> AwaitAsync<T>(Func<Task<T?>> seekAsync, CancellationToken cancellation) where T : class
     {
-        var (start, limit) = (Stopwatch.GetTimestamp(), 2 * _longest ?? (_misses < MaxLongWaits ? max : usual));
+        var (start, limit) = (StepClock.Now, 2 * _longest ?? (_misses < MaxLongWaits ? max : usual));
         T? effect;
-        while ((effect = await seekAsync()) is null && Stopwatch.GetElapsedTime(start) is var waited && (waited < limit || waited < usual))
-            await Task.Delay(TimeSpan.FromMilliseconds(10) + (waited / 20), cancellation);
+        while ((effect = await seekAsync()) is null && StepClock.Now - start is var waited && (waited < limit || waited < usual))
+            await StepClock.DelayAsync(TimeSpan.FromMilliseconds(10) + (waited / 20), cancellation);
         lock (_gate)
         {
             if (effect is null)
                 _misses++;
-            else if (!(Stopwatch.GetElapsedTime(start) < _longest))
-                _longest = Stopwatch.GetElapsedTime(start);
+            else if (!(StepClock.Now - start < _longest))
+                _longest = StepClock.Now - start;
         }
 
         return effect;

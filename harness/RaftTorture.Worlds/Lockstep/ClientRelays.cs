@@ -10,7 +10,8 @@ namespace RaftTorture.Worlds.Lockstep;
 /// A client can therefore be any code or program that connects to a node's address. It needs to know nothing about steps.
 /// </remarks>
 /// <param name="address">The source address that nodes see for clients.</param>
-internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
+/// <param name="turns">Delays the traffic until it is its turn; null under the kernel's scheduler.</param>
+internal sealed class ClientRelays(SocketLoop loop, IPAddress address, ClientTurns? turns = null)
 {
     private readonly Dictionary<(SteppedNode Node, int Port), Socket> _listeners = [];
     private Relay? _slow;
@@ -23,7 +24,7 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
     public bool IsNextSlow { get; set; }
 
     /// <summary>Whether HTTP/2 connections carry unary calls. A client program may instead keep one stream open for all requests.</summary>
-    public bool ExpectsGrpc { get; set; }
+    public bool ExpectsGrpc { get; init; }
 
     public void ClientBegins() => Interlocked.Increment(ref _busy);
 
@@ -83,31 +84,41 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
             relay.Client = new SocketEnd(loop, client, node: null, data => FromClient(relay, data));
         else
             client.Dispose();
+        turns?.NoteConnection();
     }
 
-    /// <summary>Is called from any thread, so it leaves the work to the loop.</summary>
+    /// <summary>Is called from any thread, so it leaves the work to the loop. It connects with the first request.</summary>
     private MemoryConnection AcceptInMemory(SteppedNode node, IPEndPoint at)
     {
         var relay = new Relay();
         var client = new MemoryConnection(data => loop.Post(() =>
         {
+            if (relay.Node is null && !relay.HasClientFinished)
+                Connect();
             if (relay.Node is { IsClosed: false })
                 FromClient(relay, data);
         }));
         relay.Client = new MemoryEnd(client);
-        loop.Post(() =>
-        {
-            if (!IsOpen(node, at.Port) || !TryConnect(relay, node, at))
-                relay.Client.Close();
-        });
         return client;
+
+        void Connect()
+        {
+            relay.HasClientFinished = !IsOpen(node, at.Port) || !TryConnect(relay, node, at);
+            if (relay.HasClientFinished)
+                relay.Client.Close();
+            turns?.NoteConnection();
+        }
     }
 
     private bool TryConnect(Relay relay, SteppedNode node, IPEndPoint at)
     {
         if (loop.Connect(node.Outside.CreateSocket(SocketType.Stream), address, at) is not { } server)
             return false;
-        relay.Node = new SocketEnd(loop, server, node.Name, data => FromNode(relay, data));
+        relay.Node = new SocketEnd(loop, server, node.Name, data =>
+        {
+            if (turns?.TryHoldForClient(relay, relay.IsAsking, () => FromNode(relay, data)) is not true)
+                FromNode(relay, data);
+        });
         return true;
     }
 
@@ -115,7 +126,7 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
     {
         if (data.Length == 0)
         {
-            EndOfClient(relay);
+            ToNode(() => EndOfClient(relay));
             return;
         }
 
@@ -129,7 +140,15 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
             (_slow, IsNextSlow) = (relay, false);
         if (relay == _slow)
             data = relay.HoldFrom(lastByte, data);
-        relay.Node.Send(data);
+        ToNode(() => relay.Node.Send(data));
+    }
+
+    private void ToNode(Action deliver)
+    {
+        if (turns is null)
+            deliver();
+        else
+            turns.HoldForNode(deliver);
     }
 
     /// <summary>

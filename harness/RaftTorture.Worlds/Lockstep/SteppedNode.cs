@@ -5,6 +5,8 @@ using RaftTorture.Linux.Namespaces;
 using RaftTorture.Linux.Ports;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Lockstep;
+using RaftTorture.Scenarios;
+using RaftTorture.Scenarios.Plans;
 using RaftTorture.Worlds.Netns;
 using RaftTorture.Worlds.Nodes;
 
@@ -35,11 +37,17 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     public static readonly string[] QuietRuntime =
         ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0", "DOTNET_TC_CallCountingDelayMs=FFFFFFF"];
 
+    /// <summary>The variables that differ between two runs of one command. A program allocates memory for each, so its run would too.</summary>
+    private static readonly string[] VaryingVariables = ["PWD", "OLDPWD", "_", "SHLVL", FileLogVariable, .. NetnsReexec.Variables];
+
     /// <summary>The limits on the CPU time of one step.</summary>
     private static readonly TimeSpan StepLimit = TimeSpan.FromMilliseconds(250), RestlessLimit = TimeSpan.FromMilliseconds(2);
 
     /// <summary>The shortest real time for which a node without a timekeeper runs.</summary>
     private static readonly TimeSpan RealStep = TimeSpan.FromMilliseconds(4);
+
+    /// <summary>The monotonic clock at a seeded node's first start. Some programs subtract a timeout from it.</summary>
+    private const long SeededStartNs = 1_000_000_000_000;
 
     private readonly List<Timekeeper> _keepers = [];
     private volatile Timekeeper? _keeper;
@@ -48,6 +56,25 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     private int _stepsWithoutRest, _restingSteps;
     private (Timekeeper? Keeper, long Count) _listens;
     private ListeningPorts? _ports;
+    private SeededRandom _random;
+    private Timekeeper? _handedOver;
+
+    /// <summary>Null for the kernel's scheduler.</summary>
+    public ClusterSeed? Seed
+    {
+        get;
+        init
+        {
+            field = value;
+            _random = new SeededRandom(value?.Number ?? 0).Fork(name);
+
+            // Programs seed their timeouts from the clock, so no two nodes may read the same time.
+            _offsetNs = value is null ? _offsetNs : SeededStartNs + _random.Below(1_000_000);
+        }
+    }
+
+    /// <inheritdoc cref="Timekeeper.IsDebuggable"/>
+    public bool IsDebuggable { get; init; }
 
     public string Name => name;
 
@@ -91,18 +118,27 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     public DiskHold HoldAtStart { get; set; }
 
     /// <summary>The tracer of the current process; null until that has started running.</summary>
-    private Timekeeper? Keeper => _keeper is { } keeper && keeper.TryConnect() ? keeper : null;
+    private Timekeeper? Keeper => _keeper is { } keeper && (keeper.TryConnect() || AwaitTracer(keeper)) ? keeper : null;
 
     /// <summary>Wraps a command so that it runs under the tracer. The new process continues with the clock of the previous one.</summary>
     public string[] Wrap(DataPaths data, string[] command)
     {
         if (!ownsClock)
             return command;
-        var (keeper, hold) = (new Timekeeper(data.ForNode, callLog, fileLog), HoldAtStart);
+        var hold = HoldAtStart;
+        var keeper = new Timekeeper(data.ForNode, callLog, fileLog)
+        {
+            Seed = Seed is null ? null : (ulong)_random.Below(int.MaxValue) << 31 | (uint)_random.Below(int.MaxValue),
+            WallOffsetNs = Seed is null ? 0 : (Seed.UnixSeconds * 1_000_000_000) - SeededStartNs,
+            IsDebuggable = IsDebuggable,
+        };
         (Data, HoldAtStart) = (data, DiskHold.None);
         _keepers.Add(keeper);
         _keeper = keeper;
-        return ["env", .. QuietRuntime, .. keeper.Command(command, Volatile.Read(ref _offsetNs), hold)];
+        string[] unset = Seed is null ? [] : [.. VaryingVariables.Select(variable => $"--unset={variable}")];
+        if (Seed is not null)
+            _offsetNs += Timekeeper.MaxAheadNs; // No reading of the new process may be before one of the last.
+        return ["env", .. unset, .. QuietRuntime, .. keeper.Command(command, Volatile.Read(ref _offsetNs), hold)];
     }
 
     /// <summary>Forgets the process, which is about to be killed.</summary>
@@ -121,6 +157,8 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
             (_stepsWithoutRest, _restingSteps) = rests ? (0, _restingSteps + 1) : (_stepsWithoutRest + 1, _restingSteps);
             if (IsRestless && _restingSteps >= StepsBeforeParking)
                 keeper.ParkBusyThreads();
+            if (keeper == _handedOver)
+                AwaitDebuggedProgram(ns);
         }
         else if (!ownsClock && Pid is > 0 and var pid)
         {
@@ -130,6 +168,13 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
             Signal.Stop.SendTo(-pid);
         }
     }
+
+    /// <summary>Finds its process with the most threads, because a script may have started the server; 0 while it is down.</summary>
+    public int FindServer() => Pid == 0 || HasEnded ? 0
+        : ProcessTree.Descendants(Pid).DefaultIfEmpty(Pid).Reverse().MaxBy(pid => ProcessTree.ThreadsOf(pid).Count());
+
+    /// <summary>Lets a debugger attach to its current processes.</summary>
+    public void HandOver() => (_handedOver = Keeper)?.HandOver();
 
     /// <summary>How often its current process was refused an io_uring. The process may have ended since the last step.</summary>
     public long CountRefusedRings()
@@ -209,6 +254,27 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
             File.Delete(Timekeeper.OutsideTableOf(callLog));
     }
 
+    /// <summary>Whether a thread runs, waits for the disk, or is stopped by a debugger.</summary>
     private static bool IsBusy(int pid) =>
-        ProcessTree.ThreadsOf(pid).Any(thread => ProcStat.OfThread(pid, Path.GetFileName(thread)) is { State: 'R' or 'D' });
+        ProcessTree.ThreadsOf(pid).Any(thread => ProcStat.OfThread(pid, Path.GetFileName(thread)) is { State: 'R' or 'D' or 't' });
+
+    /// <summary>Its timeouts are real, so it gets the time of the tick. A breakpoint holds the whole cluster.</summary>
+    private void AwaitDebuggedProgram(long ns)
+    {
+        Thread.Sleep(RealStep + TimeSpan.FromTicks(ns / TimeSpan.NanosecondsPerTick));
+        while (ProcessTree.Descendants(Pid).Any(IsBusy))
+            Thread.Sleep(RealStep);
+    }
+
+    /// <summary>A seeded node must not miss a step because its tracer is slow to start.</summary>
+    private bool AwaitTracer(Timekeeper keeper)
+    {
+        while (Seed is not null && Pid > 0 && ProcStat.Read(Pid) is { State: not 'Z' })
+        {
+            if (keeper.TryConnect(RealStep))
+                return true;
+        }
+
+        return false;
+    }
 }

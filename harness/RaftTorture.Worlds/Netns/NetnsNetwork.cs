@@ -17,6 +17,9 @@ internal interface INodeNetwork : IDisposable
     /// <summary>The path of a node's namespace.</summary>
     string NamespaceOf(string node);
 
+    /// <summary>The path under which a node is told to find its data directory.</summary>
+    string DataPathOf(int index, string directory) => directory;
+
     /// <summary>Wraps a node's command in whatever this network needs to start it.</summary>
     string[] Wrap(string node, DataPaths data, string[] command) => command;
 

@@ -25,6 +25,9 @@ public static class NetnsReexec
 
     private const string OwnNetwork = "/proc/self/ns/net";
 
+    /// <summary>The environment variables that only the harness needs.</summary>
+    internal static string[] Variables => [Marker, OwnerVariable, NetnsOuterProcess.ReadyPipe];
+
     /// <summary>Whether this process already runs in the new namespaces.</summary>
     public static bool IsInside => Environment.GetEnvironmentVariable(Marker) is { } outside && outside != NetworkName();
 

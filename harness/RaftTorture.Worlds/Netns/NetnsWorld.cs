@@ -178,7 +178,7 @@ internal sealed class NetnsWorld : IWorld
     }
 
     private NodeEndpoint EndpointOf(string node, int index) => _containers is not { } containers
-        ? new(node, _network.AddressOf(index), DataOf(node))
+        ? new(node, _network.AddressOf(index), _network.DataPathOf(index, DataOf(node)))
         : new(node, _network.AddressOf(index), containers.DataPath ?? "")
         {
             Shared = containers.Ports is { } ports ? new(ports[node], ImmutableSortedDictionary<string, string>.Empty) : null,

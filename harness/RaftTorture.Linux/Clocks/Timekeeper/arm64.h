@@ -12,6 +12,9 @@
 /* The result has replaced the first argument in x0 by then, and the kernel has already decided whether to restart the call. */
 enum { SIGNAL_STOP_SHOWS_CALL = 0 };
 
+/* A program can read the cycle counter without a trap. */
+enum { CAN_SEED = 0 };
+
 /* arm64 lacks these calls. Their numbers are negative, so the filter leaves them out. */
 enum {
     __NR_alarm = -100, __NR_creat, __NR_epoll_wait, __NR_mkdir, __NR_open, __NR_pause, __NR_poll, __NR_rename, __NR_select, __NR_time,
@@ -62,3 +65,7 @@ INLINE struct code encode_jump(const char *function, const char *target) {
     if (first == BTI_C || first == PACIASP) return (struct code){BTI_C | (BRANCH | ((instructions - 1) & OFFSET_MASK)) << 32, 8};
     return (struct code){BRANCH | (instructions & OFFSET_MASK), 4};
 }
+
+#define instruction_address(r) 0
+#define emulate_cycle_read(r, code, cycles) 0
+#define repeat_call(r) (void)r

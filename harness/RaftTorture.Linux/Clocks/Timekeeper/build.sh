@@ -11,8 +11,8 @@ build() {
     shift 2
     "$tools-gcc" -Os -Wall -Wextra -Werror -ffreestanding -fno-builtin -fno-stack-protector -fno-asynchronous-unwind-tables "$@" \
         -fno-toplevel-reorder -fpie -no-pie -nostdlib -static -Wl,--build-id=none -Wl,-z,noseparate-code -Wl,-z,norelro \
-        -o "$program" timekeeper.c calllog.c calls.c clock.c disk.c filelog.c outside.c rest.c sockets.c threads.c timers.c waits.c \
-        writeback.c
+        -o "$program" timekeeper.c blocking.c calllog.c calls.c clock.c debugger.c disk.c entropy.c filelog.c outside.c rest.c \
+        scheduler.c sockets.c threads.c timers.c waits.c writeback.c
     "$tools-strip" --strip-all -R .comment -R .note.gnu.property "$program"
     chmod 644 "$program"
 }

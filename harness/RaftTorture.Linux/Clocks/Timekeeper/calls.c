@@ -34,6 +34,9 @@ static void await_exit(struct thread *t, i64 number) {
 }
 
 void begin_call(struct thread *t, registers *r) {
+    if (r->number == __NR_getrandom) return begin_getrandom(t, r);
+    if (r->number == __NR_sched_getaffinity) return begin_getaffinity(t, r);
+    if (is_seeded && begin_scheduled_call(t, r)) return;
     if (r->number == __NR_execve || r->number == __NR_execveat) return begin_exec(t, r);
     if (needs_exit_stop(r->number)) await_exit(t, r->number);
     for (int n = 0; n < COUNT(handlers); n++)
@@ -48,7 +51,7 @@ void begin_call(struct thread *t, registers *r) {
 enum { LOAD = BPF_LD | BPF_W | BPF_ABS, EQUALS = BPF_JMP | BPF_JEQ, HAS_BITS = BPF_JMP | BPF_JSET };
 enum { NUMBER = 0, ARCHITECTURE = 4, ARGUMENTS = 16, UPPER_HALF = 4 };
 
-static struct sock_filter filter[640];
+static struct sock_filter filter[768];
 static int filter_length;
 
 static void emit(int code, unsigned value, int then, int otherwise) {
@@ -67,7 +70,7 @@ static void allow_unless_among(const unsigned *values, int count) {
 static void allow_without_timeout(const struct timed_call *call) {
     load_argument(call->timeout, 0);
     if (call->format == MILLISECONDS) allow_if(EQUALS, 0);
-    if (needs_exit_stop(call->number)) return;
+    if (needs_exit_stop(call->number) || is_seeded) return;
     if (call->format == MILLISECONDS) return allow_if(HAS_BITS, 1U << 31);
     emit(EQUALS, 0, 0, 3), load_argument(call->timeout, UPPER_HALF), allow_if(EQUALS, 0);
 }
@@ -78,6 +81,7 @@ static void allow_by_arguments(int number) {
     static const unsigned level[] = {SOL_SOCKET}, timeouts[] = {SO_RCVTIMEO, SO_SNDTIMEO, SO_RCVTIMEO_NEW, SO_SNDTIMEO_NEW};
     switch (number) {
     case __NR_futex:
+        if (is_seeded) break;
         load_argument(1, 0), emit(BPF_ALU | BPF_AND, 127, 0, 0), allow_unless_among(timed_operations, COUNT(timed_operations));
         break;
     case __NR_clock_gettime:
@@ -105,7 +109,7 @@ static void emit_block(int number, const struct timed_call *call) {
     filter[start].jf = filter_length - start - 1;
 }
 
-i64 install_filter(void) {
+void build_filter(void) {
     enum { CALL_NUMBERS = 512 };
     static const unsigned architecture[] = {AUDIT_ARCHITECTURE};
     emit(LOAD, ARCHITECTURE, 0, 0), allow_unless_among(architecture, COUNT(architecture)), emit(LOAD, NUMBER, 0, 0);
@@ -113,9 +117,27 @@ i64 install_filter(void) {
     for (int n = 0; n < COUNT(handlers); n++) emit_block(handlers[n].number, 0);
     for (int n = 0; n < disk_call_count; n++) emit_block(disk_calls[n].number, 0);
     for (int n = 0; n < timed_call_count; n++) emit_block(timed_calls[n].number, &timed_calls[n]);
+    for (int n = 0; is_seeded && n < scheduled_call_count; n++) emit_block(scheduled_calls[n], 0);
+    if (is_seeded) emit_block(__NR_getrandom, 0), emit_block(__NR_sched_getaffinity, 0);
     for (int number = 0; number < CALL_NUMBERS; number++)
         if (needs_exit_stop(number)) emit_block(number, 0); /* If the call has a block above, that one decides. */
     emit(BPF_RET, SECCOMP_RET_ALLOW, 0, 0);
+}
+
+/* Runs the filter here, as the kernel would. */
+int filter_stops(unsigned architecture, int number, const void *arguments) {
+    unsigned words[16] = {number, architecture}, value = 0;
+    for (int n = 0; n < 12; n++) words[ARGUMENTS / 4 + n] = ((const unsigned *)arguments)[n];
+    for (const struct sock_filter *at = filter;; at++) {
+        if (at->code == BPF_RET) return at->k == SECCOMP_RET_TRACE;
+        int holds = at->code == EQUALS ? value == at->k : at->code == HAS_BITS ? (value & at->k) != 0 : value > at->k;
+        if (at->code == LOAD) value = words[at->k / 4];
+        else if (at->code == (BPF_ALU | BPF_AND)) value &= at->k;
+        else at += holds ? at->jt : at->jf;
+    }
+}
+
+i64 install_filter(void) {
     struct sock_fprog all = {filter_length, filter};
 
     /* The kernel needs no_new_privs only without CAP_SYS_ADMIN. It would turn off setuid programs and file capabilities. */

@@ -3,10 +3,16 @@
  *
  * The monotonic clock is (real one / 256 + offset), and the wall clock follows it. It does not stand quite still, because some runtimes
  * spin until it has moved. Clocks of processor time stay real.
+ *
+ * Under the seeded scheduler the clock is the offset alone, and each reading is a microsecond later than the last one of its process. The
+ * next ticks make up for that time, so it does not add up.
  */
 #include "timekeeper.h"
 
 enum { SLOWDOWN_BITS = 8 };
+
+/* .NET times a loop that grows until it lasts a microsecond. Timekeeper.cs knows how far the readings can get ahead. */
+enum { READING_NS = 1025, MAX_AHEAD_NS = 32 * MS_NS };
 
 struct clock {
     volatile i64 offset_ns;
@@ -15,33 +21,49 @@ struct clock {
 
 /* --- The code that is copied into each vDSO. It must be position independent. --- */
 
-__asm__(".section patch, \"ax\", @progbits\n.balign 16\npatched_clock: .zero 16\n.text");
+__asm__(".section patch, \"ax\", @progbits\n.balign 16\npatched_clock: .zero 16\npatched_reading: .zero 8\n.text");
 extern struct clock patched_clock;
+extern i64 *patched_reading; /* where the process keeps its last reading; null under the kernel's scheduler */
 extern char __start_patch[], __stop_patch[];
 #define PATCHED_CLOCK RELATIVE_ADDRESS(patched_clock)
 #define PATCH static __attribute__((section("patch")))
 
-INLINE i64 time_of(const struct clock *clock) { return (read_real_clock(MONOTONIC) >> SLOWDOWN_BITS) + clock->offset_ns; }
+INLINE i64 creeping_time(i64 offset_ns) { return (read_real_clock(MONOTONIC) >> SLOWDOWN_BITS) + offset_ns; }
+
+INLINE i64 reading_after(i64 last, i64 offset_ns) {
+    return last < offset_ns ? offset_ns : last + (last - offset_ns < MAX_AHEAD_NS ? READING_NS : 1);
+}
+
+/* One reading in 256 yields, because a thread that watches the clock may be waiting for another one. */
+PATCH __attribute__((noinline)) i64 patched_now(void) {
+    i64 *last = *RELATIVE_ADDRESS(patched_reading), offset_ns = PATCHED_CLOCK->offset_ns;
+    if (!last) return creeping_time(offset_ns);
+    if (!(*last & 255)) CALL(sched_yield);
+    return *last = reading_after(*last, offset_ns);
+}
 
 PATCH i64 patched_clock_gettime(int id, i64 *timespec) {
     if (!is_among(id, HELD_CLOCKS)) return CALL(clock_gettime, id, timespec);
-    i64 ns = time_of(PATCHED_CLOCK) + (is_among(id, WALL_CLOCKS) ? PATCHED_CLOCK->wall_ns : 0);
+    i64 ns = patched_now() + (is_among(id, WALL_CLOCKS) ? PATCHED_CLOCK->wall_ns : 0);
     timespec[0] = ns / SECOND_NS, timespec[1] = ns % SECOND_NS;
     return 0;
 }
 
 PATCH i64 patched_gettimeofday(i64 *timeval, void *zone) {
     if (zone) return CALL(gettimeofday, timeval, zone);
-    i64 ns = time_of(PATCHED_CLOCK) + PATCHED_CLOCK->wall_ns;
+    i64 ns = patched_now() + PATCHED_CLOCK->wall_ns;
     if (timeval) timeval[0] = ns / SECOND_NS, timeval[1] = ns % SECOND_NS / 1000;
     return 0;
 }
 
 PATCH i64 patched_time(i64 *to) {
-    i64 seconds = (time_of(PATCHED_CLOCK) + PATCHED_CLOCK->wall_ns) / SECOND_NS;
+    i64 seconds = (patched_now() + PATCHED_CLOCK->wall_ns) / SECOND_NS;
     if (to) *to = seconds;
     return seconds;
 }
+
+/* The caller then makes the system call. */
+PATCH i64 patched_getrandom(void) { return -ENOSYS; }
 
 /* --- Patching --- */
 
@@ -49,11 +71,20 @@ static struct clock clock;
 static const char *own_vdso;
 char unpatched_name[16];
 
-static i64 vdso_of(int id) {
+i64 auxiliary_value(int id, int kind) {
     i64 entries[128];
     for (i64 n = read_proc("/proc/#/auxv", id, entries, sizeof entries) / 8 - 2; n >= 0; n -= 2)
-        if (entries[n] == AT_SYSINFO_EHDR) return entries[n + 1];
+        if (entries[n] == kind) return entries[n + 1];
     return 0;
+}
+
+static i64 vdso_of(int id) { return auxiliary_value(id, AT_SYSINFO_EHDR); }
+
+/* The vDSO is not writable, so a process keeps its last reading in the unused word at the top of its stack, after its file name. */
+static i64 find_last_reading(int id) {
+    char name[PATH_BYTES];
+    i64 address = auxiliary_value(id, AT_EXECFN);
+    return read_name(id, address, name) ? address + (append(name, name) + 1 - name) : 0;
 }
 
 /* The offset of the unused zero bytes at the end of the vDSO, which is the same in all processes. */
@@ -91,6 +122,7 @@ static void open_vdso(struct thread *t) {
     i64 vdso = vdso_of(t->id);
     t->memory = vdso ? open_proc("/proc/#/mem", t->id, READ_WRITE) : -1;
     t->patch = t->memory >= 0 ? vdso + patch_offset() : 0;
+    t->last_reading = is_seeded && t->patch ? find_last_reading(t->id) : 0;
     t->is_unpatched = !t->patch && get_registers(t, &r);
     if (!t->is_unpatched) return;
     i64 length = read_proc("/proc/#/comm", t->id, unpatched_name, sizeof unpatched_name);
@@ -104,6 +136,7 @@ void patch_vdso(struct thread *t) {
     open_vdso(t);
     write_vdso(t, t->patch, __start_patch, __stop_patch - __start_patch);
     write_vdso(t, t->patch, &clock, sizeof clock);
+    write_vdso(t, t->patch + sizeof clock, &t->last_reading, sizeof t->last_reading);
     while (table->sh_type != SHT_DYNSYM) table++;
     for (u64 at = 0; at < table->sh_size; at += sizeof(Elf64_Sym)) {
         const Elf64_Sym *symbol = (const void *)(own_vdso + table->sh_offset + at);
@@ -111,6 +144,7 @@ void patch_vdso(struct thread *t) {
         char *code = starts_with(name, VDSO_PREFIX "clock_gettime") ? (char *)patched_clock_gettime
             : starts_with(name, VDSO_PREFIX "gettimeofday") ? (char *)patched_gettimeofday
             : __NR_time >= 0 && starts_with(name, VDSO_PREFIX "time") ? (char *)patched_time
+            : is_seeded && starts_with(name, VDSO_PREFIX "getrandom") ? (char *)patched_getrandom
             : 0;
         if (!code) continue;
         struct code jump = encode_jump(own_vdso + symbol->st_value, own_vdso + patch_offset() + (code - __start_patch));
@@ -126,20 +160,21 @@ void adopt_patch(struct thread *t) {
 
 /* --- Time --- */
 
-void start_clock(i64 offset_ns) {
+/* Only the seeded scheduler has a given wall clock. */
+void start_clock(i64 offset_ns, i64 wall_ns) {
     if (!(own_vdso = (const char *)vdso_of(CALL(getpid)))) FAIL("this kernel has no vDSO");
     clock.offset_ns = offset_ns;
-    clock.wall_ns = read_real_clock(REALTIME) - read_real_clock(MONOTONIC);
+    clock.wall_ns = is_seeded ? wall_ns : read_real_clock(REALTIME) - read_real_clock(MONOTONIC);
     patch_offset();
 }
 
-i64 now(void) { return time_of(&clock); }
+i64 now(void) { return is_seeded ? clock.offset_ns : creeping_time(clock.offset_ns); }
 
 i64 clock_offset(void) { return clock.offset_ns; }
 
 void set_clock_offset(i64 offset_ns) {
     if (offset_ns == clock.offset_ns) return;
-    clock.offset_ns = offset_ns;
+    clock.offset_ns = offset_ns, note_event();
     EACH_THREAD(t) write_vdso(t, t->patch, &clock.offset_ns, sizeof clock.offset_ns);
 }
 
@@ -174,8 +209,15 @@ static void end_times(struct thread *t, registers *r) {
     set_registers(t, r);
 }
 
+static i64 take_reading(const struct thread *t) {
+    i64 address = thread_of(t->process)->last_reading, ns;
+    if (!address || read_memory(t->id, address, &ns, sizeof ns)) return now();
+    ns = reading_after(ns, clock.offset_ns);
+    return write_memory(t->id, address, &ns, sizeof ns), ns;
+}
+
 void begin_clock_call(struct thread *t, registers *r) {
-    i64 ns = now(), wall_ns = ns + clock.wall_ns, seconds = wall_ns / SECOND_NS, zone;
+    i64 ns = take_reading(t), wall_ns = ns + clock.wall_ns, seconds = wall_ns / SECOND_NS, zone;
     switch (r->number) {
     case __NR_clock_gettime:
         if (!is_among(r->arg0, HELD_CLOCKS)) return;

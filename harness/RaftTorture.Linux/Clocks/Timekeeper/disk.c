@@ -3,10 +3,9 @@
  *
  * A filter cannot tell a file from a socket, so each write stops here.
  */
-#include <linux/aio_abi.h>
 #include "timekeeper.h"
 
-enum { F_GETFL = 3, O_WRONLY = 1, O_TRUNC = 01000, O_APPEND = 02000, O_DSYNC = 010000, O_PATH = 010000000, MS_SYNC = 4, SEEK_CURRENT = 1 };
+enum { O_WRONLY = 1, O_TRUNC = 01000, O_APPEND = 02000, O_DSYNC = 010000, O_PATH = 010000000, MS_SYNC = 4, SEEK_CURRENT = 1 };
 enum { SYNC_FLAGS = RWF_DSYNC | RWF_SYNC, PAGE_BYTES = 4096 };
 
 const struct named_call disk_calls[] = {
@@ -360,7 +359,7 @@ static void release(struct thread *t, int fails) {
     if (fails && is_fsync(&r)) spread_writeback_error(t, r.arg0);
     if (fails) report.failed = call, add_to_log(t, &r, &call, "EIO"), skip_call(t, &r, -EIO);
     else let_pass(t, &r, &call);
-    resume(t, 0);
+    resume(t, 0), note_event();
 }
 
 void release_disk_call(void) { release(first_held(), 0); }

@@ -4,6 +4,7 @@
 #include <asm/unistd.h>
 #include <elf.h>
 #include <errno.h>
+#include <linux/aio_abi.h>
 #include <linux/ptrace.h>
 
 /* Older headers lack these. */
@@ -23,8 +24,9 @@ typedef unsigned long u64;
 #define COUNT(array) ((int)(sizeof(array) / sizeof *(array)))
 #define INLINE static inline __attribute__((always_inline))
 
-enum { STDOUT = 1, STDERR = 2, AT_FDCWD = -100 };
-enum { SIGTRAP = 5, SIGKILL = 9, SIGALRM = 14, SIGCHLD = 17 };
+enum { STDOUT = 1, STDERR = 2, AT_FDCWD = -100, F_GETFL = 3 };
+enum { FILE_TYPE = 0170000, REGULAR_FILE = 0100000, CHARACTER_DEVICE = 0020000 };
+enum { SIGTRAP = 5, SIGKILL = 9, SIGSEGV = 11, SIGALRM = 14, SIGCHLD = 17 };
 enum { REALTIME = 0, MONOTONIC = 1, MONOTONIC_RAW = 4, REALTIME_COARSE = 5, MONOTONIC_COARSE = 6, BOOTTIME = 7 };
 enum { REALTIME_ALARM = 8, BOOTTIME_ALARM = 9, TAI = 11 };
 enum { SOL_SOCKET = 1, SO_RCVTIMEO = 20, SO_SNDTIMEO = 21, SO_DOMAIN = 39, SO_RCVTIMEO_NEW = 66, SO_SNDTIMEO_NEW = 67 };
@@ -45,6 +47,7 @@ struct stop {
 };
 
 struct code { u64 bytes, length; };
+struct poll_file { int file; short wanted, seen; };
 
 /*
  * The header of an architecture defines:
@@ -58,6 +61,10 @@ struct code { u64 bytes, length; };
  * system_call                             makes one
  * read_registers, write_registers         access that of a stopped thread
  * encode_jump                             the code that makes a function of the vDSO jump to a target
+ * CAN_SEED                                whether it has the seeded scheduler, which alone needs the following
+ * instruction_address                     where a thread has stopped
+ * emulate_cycle_read                      performs the instruction if it reads the cycle counter, and returns whether it does
+ * repeat_call                             changes the registers of a call's entry, so that at an exit they make that call again
  */
 #ifdef __aarch64__
 #include "arm64.h"

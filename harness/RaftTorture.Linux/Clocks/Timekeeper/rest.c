@@ -40,12 +40,20 @@ const char *current_call(struct thread *t) {
     return t->call;
 }
 
-/* Whether it sleeps or has ended, as opposed to waiting for a processor, for the disk or for the tracer. */
-static int is_asleep(const struct thread *t) {
+/* Its letter in /proc. One that is gone counts as a zombie. */
+static char state_of(const struct thread *t) {
     char line[48];
     i64 n = CALL(pread64, t->stat, line, sizeof line, 0) - 3;
     while (n > 0 && line[n] != ')') n--;
-    return n <= 0 || line[n + 2] == 'S' || line[n + 2] == 'Z';
+    return n <= 0 ? 'Z' : line[n + 2];
+}
+
+int is_zombie(const struct thread *t) { return state_of(t) == 'Z'; }
+
+/* Whether it sleeps or has ended, as opposed to waiting for a processor, for the disk or for the tracer. */
+int is_asleep(const struct thread *t) {
+    char state = state_of(t);
+    return state == 'S' || state == 'Z';
 }
 
 /* A thread that has been woken, but has not reached its processor, still shows its system call. So its state is read first. */
@@ -75,7 +83,7 @@ enum activity program_activity(void) {
 /* --- Naps --- */
 
 void begin_nap(struct thread *t, const registers *r, i64 ns) {
-    if (is_stepping) t->nap = r->number == __NR_nanosleep && ns == MONITOR_NAP_NS ? MONITOR_NAP : NAP;
+    if (is_stepping && !is_seeded) t->nap = r->number == __NR_nanosleep && ns == MONITOR_NAP_NS ? MONITOR_NAP : NAP;
 }
 
 static void end_nap(struct thread *t) {

@@ -84,13 +84,14 @@ static int sleeps_of_restart(const registers *r) {
 }
 
 /* Makes an interrupted call time out or restart. One that has moved some bytes returns their number, as it does at a real timeout. */
-static void end_socket_call(struct thread *t, registers *r) {
+void end_socket_call(struct thread *t, registers *r) {
     int is_due = t->socket.is_due;
     t->socket.is_due = 0;
     if (!has_timeouts || r->result != -EINTR || !option_of(r->number)) return;
     r->result = is_due ? t->socket.result : -ERESTARTNOHAND;
     set_registers(t, r);
-    if (!is_due && count_sleeps(t) == t->socket.sleeps + 1) t->socket.sleeps += sleeps_of_restart(r);
+    if (is_seeded) t->socket.sleeps = !is_due;
+    else if (!is_due && count_sleeps(t) == t->socket.sleeps + 1) t->socket.sleeps += sleeps_of_restart(r);
 }
 
 static void find_socket_wait(struct thread *t) {
@@ -106,7 +107,17 @@ static void find_socket_wait(struct thread *t) {
 void find_socket_waits(void) {
     if (!has_timeouts) return;
     processor_ns();
-    EACH_THREAD(t) if (!t->socket.is_due) find_socket_wait(t);
+    EACH_THREAD(t) {
+        if (!is_seeded && !t->socket.is_due) find_socket_wait(t);
+        int is_blocked = t->turn == BLOCKED_AT_CALL || t->turn == IN_KERNEL;
+        if (is_seeded && !(is_blocked && option_of(t->blocked.call.number))) t->socket.deadline = 0;
+    }
+}
+
+/* The seeded scheduler sees each call begin. Its count of sleeps only marks a call that restarts. */
+void hold_socket_deadline(struct thread *t, const registers *r) {
+    if (has_timeouts && !t->socket.sleeps) begin_socket_wait(t, r->number, r->arg0);
+    t->socket.sleeps = 0;
 }
 
 /* Called like interrupt_wait. After a handler, the next call is a new wait. */

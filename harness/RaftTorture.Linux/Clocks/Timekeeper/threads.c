@@ -1,8 +1,6 @@
 /* The table of traced threads, and access to their registers, memory and files. */
 #include "timekeeper.h"
 
-enum { MAX_THREADS = 8192 };
-
 struct thread threads[MAX_THREADS];
 int thread_count;
 struct rings rings;
@@ -86,9 +84,15 @@ i64 status_field(int id, const char *label, int base) { return proc_field("/proc
 /* Whether a set of signals in the thread's status has this one. */
 int has_signal(int id, const char *label, int signal) { return status_field(id, label, 16) >> (signal - 1) & 1; }
 
+/* Returns null if there is none. */
+struct thread *find_thread(int id) {
+    EACH_THREAD(t) if (t->id == id) return t;
+    return 0;
+}
+
 /* Adds the thread if it is new. */
 struct thread *thread_of(int id) {
-    EACH_THREAD(t) if (t->id == id) return t;
+    if (find_thread(id)) return find_thread(id);
     if (thread_count == MAX_THREADS) FAIL("the program has too many threads");
     struct thread *t = &threads[thread_count++];
     *t = (struct thread){.id = id, .process = status_field(id, "Tgid:", 10) ?: id};
@@ -97,12 +101,13 @@ struct thread *thread_of(int id) {
     return t;
 }
 
-/* Another thread takes its place in the table. */
+/* The later threads move up in the table. It stays in the order of their starts, whichever ends first. */
 void forget_thread(int id) {
     struct thread *t = thread_of(id);
     CALL(close, t->stat), CALL(close, t->syscall);
     if (t->patch) CALL(close, t->memory);
-    *t = threads[--thread_count];
+    if (t->handle > 0) CALL(close, t->handle);
+    for (thread_count--; t < threads + thread_count; t++) *t = t[1];
 }
 
 /* The id here of a thread that its process, which may be in a PID namespace of its own, knows by another one. */
@@ -133,18 +138,20 @@ int read_name(int id, i64 address, char *name) {
     return 1;
 }
 
-static int copy_file(int id, int flags, int file) {
-    int owner = CALL(pidfd_open, id, flags), copy = CALL(pidfd_getfd, owner, file);
+static int copy_file_of_thread(int id, int file) {
+    enum { PIDFD_THREAD = 0200 };
+    int owner = CALL(pidfd_open, id, PIDFD_THREAD), copy = CALL(pidfd_getfd, owner, file);
     CALL(close, owner);
     return copy;
 }
 
 /* Duplicates a file of the process. The caller closes it at once, because it would outlive a close by the program. */
 int borrow_file(int process, int file) {
-    enum { PIDFD_THREAD = 0200 };
-    int copy = copy_file(process, 0, file);
+    struct thread *first = find_thread(process);
+    if (first && !first->handle) first->handle = CALL(pidfd_open, process, 0);
+    int copy = first ? CALL(pidfd_getfd, first->handle, file) : -ESRCH;
     /* If the main thread has ended, the others still have the files. */
-    EACH_THREAD(t) if (copy == -ESRCH && t->process == process) copy = copy_file(t->id, PIDFD_THREAD, file);
+    EACH_THREAD(t) if (copy == -ESRCH && t->process == process) copy = copy_file_of_thread(t->id, file);
     return copy;
 }
 
@@ -161,10 +168,9 @@ char *path_in_proc(char *to, int id, int directory, const char *name) {
 
 /* Returns 0 unless the descriptor is that of a regular file. */
 int stat_regular_file(int id, int file, struct stat *status) {
-    enum { TYPE = 0170000, REGULAR = 0100000 };
     char link[64];
     link_of(link, id, file);
-    return !CALL(newfstatat, AT_FDCWD, link, status) && (status->st_mode & TYPE) == REGULAR;
+    return !CALL(newfstatat, AT_FDCWD, link, status) && (status->st_mode & FILE_TYPE) == REGULAR_FILE;
 }
 
 u64 *argument(registers *r, int index) {
@@ -177,9 +183,16 @@ int get_registers(struct thread *t, registers *r) { return !read_registers(t->id
 
 void set_registers(const struct thread *t, const registers *r) { write_registers(t->id, &t->stop, r); }
 
-void resume(struct thread *t, int signal) {
+void continue_thread(struct thread *t, int signal) {
     t->may_be_awake = 1;
-    CALL(ptrace, t->on_return ? PTRACE_SYSCALL : PTRACE_CONT, t->id, 0, signal);
+    CALL(ptrace, t->on_return || is_debuggable ? PTRACE_SYSCALL : PTRACE_CONT, t->id, 0, signal);
+}
+
+/* Under the seeded scheduler, it only waits for its turn then. */
+void resume(struct thread *t, int signal) {
+    t->signal = signal;
+    if (!is_seeded || is_handed_over) continue_thread(t, signal);
+    else if (t->turn != BLOCKED_AT_CALL) t->turn = READY;
 }
 
 /* Interrupts the thread, and with it any call in which it waits. */

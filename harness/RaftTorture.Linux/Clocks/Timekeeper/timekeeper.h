@@ -1,4 +1,4 @@
-/* What the parts of the tracer share. A part uses only those above it. Deadlines are nanoseconds on the held monotonic clock. */
+/* What the parts of the tracer share. Deadlines are nanoseconds on the held monotonic clock. */
 #pragma once
 #include "linux.h"
 
@@ -6,7 +6,7 @@
 
 /* --- threads.c: the traced threads, their memory and their files --- */
 
-enum { PATH_BYTES = 1024 };
+enum { PATH_BYTES = 1024, MAX_THREADS = 8192 };
 
 enum nap { NO_NAP, NAP, MONITOR_NAP };
 
@@ -15,6 +15,8 @@ struct thread {
     int stat, syscall; /* its open files in /proc */
     int memory;        /* of a process whose vDSO is patched: its open file in /proc */
     i64 patch;         /* of such a process: the address of the patch */
+    i64 last_reading;  /* of such a process under the seeded scheduler: where it keeps its last reading of the clock */
+    int handle;        /* of a process: its pidfd, once a file has been borrowed */
     char is_unpatched; /* of a process: whether it could not be patched, and so is left alone */
 
     i64 processor_ns;  /* of a process: its processor time when that was last read */
@@ -38,6 +40,7 @@ struct thread {
         u64 timeout;                   /* the original argument */
         i64 deadline;
         char is_absolute, is_due, will_restart;
+        char is_nap;         /* under the seeded scheduler: whether it lasts less than a millisecond */
         char is_poll;        /* whether its own timeout was zero */
         int polls;           /* how many such calls it has made in a row */
     } wait;
@@ -48,6 +51,21 @@ struct thread {
         int result;   /* at the timeout */
         char is_due;
     } socket;
+
+    /* Under the seeded scheduler. An unseen thread is about to stop or to end. A held one waits for the disk or for SIGCONT. */
+    enum { UNSEEN, READY, RUNNING, BLOCKED_AT_CALL, IN_KERNEL, HELD } turn;
+    int signal;                  /* what it gets with its next turn */
+    int vfork_child;             /* the child that must call exec or end first; 0 for none */
+    char yields, keeps_turn;     /* whether another thread should run next, or none may */
+    char may_sleep, is_detached; /* whether its call is left to the kernel, and whether it has been handed to a debugger */
+    i64 first_completion;        /* of an io_submit: where the ring ended before it */
+
+    struct {
+        enum blocker { OTHER, FUTEX, TIME, INPUT } on;
+        enum wake { STAYS_BLOCKED, WOKEN, TIMED_OUT, HAS_INPUT, INTERRUPTED } wake;
+        u64 ticket; /* its place in the queue of a futex */
+        registers call;
+    } blocked;
 };
 
 extern struct thread threads[];
@@ -65,6 +83,7 @@ i64 read_proc(const char *pattern, int id, void *to, int bytes);
 i64 proc_field(const char *pattern, int id, const char *label, int base);
 i64 status_field(int id, const char *label, int base);
 int has_signal(int id, const char *label, int signal);
+struct thread *find_thread(int id);
 struct thread *thread_of(int id);
 void forget_thread(int id);
 int outer_thread_id(int process, int inner_id);
@@ -78,6 +97,7 @@ int stat_regular_file(int id, int file, struct stat *status);
 u64 *argument(registers *r, int index);
 int get_registers(struct thread *t, registers *r);
 void set_registers(const struct thread *t, const registers *r);
+void continue_thread(struct thread *t, int signal);
 void resume(struct thread *t, int signal);
 void request_stop(struct thread *t);
 void skip_call(const struct thread *t, registers *r, i64 result);
@@ -107,7 +127,8 @@ INLINE i64 read_real_clock(int id) {
 /* The name of the last child process that could not be patched, such as a 32-bit program. It runs on real time. */
 extern char unpatched_name[16];
 
-void start_clock(i64 offset_ns);
+i64 auxiliary_value(int id, int kind);
+void start_clock(i64 offset_ns, i64 wall_ns);
 i64 now(void);
 i64 clock_offset(void);
 void set_clock_offset(i64 offset_ns);
@@ -126,6 +147,8 @@ enum activity { AWAKE, BLOCKED, IDLE };
 
 i64 processor_ns(void);
 const char *current_call(struct thread *t);
+int is_zombie(const struct thread *t);
+int is_asleep(const struct thread *t);
 int is_woken(struct thread *t);
 enum activity program_activity(void);
 void begin_nap(struct thread *t, const registers *r, i64 ns);
@@ -146,6 +169,9 @@ struct timed_call {
 extern const struct timed_call timed_calls[];
 extern const int timed_call_count;
 
+const struct timed_call *timed_call(i64 number);
+int hold_deadline(struct thread *t, registers *r);
+void drop_deadline(struct thread *t);
 int fails_at_any_signal(i64 call);
 void restart_unless_handled(struct thread *t, registers *r);
 void begin_wait(struct thread *t, registers *r);
@@ -159,9 +185,11 @@ extern i64 listen_count;
 
 void begin_listen(struct thread *t, registers *r);
 int can_wait_for_socket(i64 call);
+void end_socket_call(struct thread *t, registers *r);
 void watch_socket_call(struct thread *t);
 void begin_socket_option(struct thread *t, registers *r);
 void find_socket_waits(void);
+void hold_socket_deadline(struct thread *t, const registers *r);
 void interrupt_socket_wait(struct thread *t, registers *r, int signal);
 i64 next_socket_deadline(void);
 void end_due_socket_waits(void);
@@ -241,5 +269,53 @@ void note_read_file(const struct thread *t, int file);
 
 /* --- calls.c: which system calls are stopped, and who handles them --- */
 
+void build_filter(void);
 i64 install_filter(void);
+int filter_stops(unsigned architecture, int number, const void *arguments);
 void begin_call(struct thread *t, registers *r);
+
+/* --- entropy.c: random bytes, addresses, cycles and CPUs as a function of the seed --- */
+
+extern int is_seeded;
+
+u64 next_random(u64 *state);
+void seed_entropy(u64 seed);
+void fix_addresses_and_cycles(void);
+void seed_program(const struct thread *t);
+void begin_getrandom(struct thread *t, registers *r);
+void begin_getaffinity(struct thread *t, registers *r);
+int read_machine_file(struct thread *t, registers *r, int file, const struct stat *status);
+int answer_cycle_read(struct thread *t, registers *r);
+
+/* --- blocking.c: the calls at which threads wait under the seeded scheduler --- */
+
+extern const short scheduled_calls[];
+extern const int scheduled_call_count;
+extern int may_have_thread_signals;
+
+int begin_scheduled_call(struct thread *t, registers *r);
+void forget_watched_files(int id);
+void wake_changed_futexes(void);
+void find_ready_calls(void);
+void end_blocked_call(struct thread *t);
+i64 next_blocked_deadline(void);
+
+/* --- scheduler.c: one thread at a time, in an order that the seed chooses --- */
+
+void seed_scheduler(u64 seed);
+void note_event(void);
+void note_end_or_exec(int id, int process);
+int run_threads(i64 limit_ns);
+
+/* --- debugger.c: handing the program to a debugger --- */
+
+extern int is_debuggable, is_handed_over;
+
+int is_filtered_stop(struct thread *t);
+void detach_thread(struct thread *t, registers *r);
+void hand_over(void);
+
+/* --- timekeeper.c: the stops of threads --- */
+
+int handle_stop(void);
+int await_stop(i64 ns);

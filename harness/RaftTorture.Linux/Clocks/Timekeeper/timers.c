@@ -108,6 +108,7 @@ static void send_signal(struct timer *timer, i64 count) {
     if (is_pending) return;
     struct signal_info info = {.signal = timer->signal, .code = SI_TIMER, .timer = timer->id, .overruns = timer->overruns};
     info.value = timer->value, timer->has_signalled = 1;
+    may_have_thread_signals |= timer->thread;
     if (timer->thread) CALL(rt_tgsigqueueinfo, timer->process, timer->thread, timer->signal, &info);
     else CALL(rt_sigqueueinfo, timer->process, timer->signal, &info);
 }

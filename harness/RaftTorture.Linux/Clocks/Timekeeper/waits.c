@@ -31,7 +31,7 @@ const int timed_call_count = COUNT(timed_calls);
 /* What clock_of returns besides the id of a clock. */
 enum { RELATIVE = -1, NOT_HELD = -2 };
 
-static const struct timed_call *timed_call(i64 number) {
+const struct timed_call *timed_call(i64 number) {
     for (int n = 0; n < COUNT(timed_calls); n++)
         if (timed_calls[n].number == number) return &timed_calls[n];
     return 0;
@@ -142,14 +142,39 @@ static void end_if_due(struct thread *t, i64 time) {
     if (t->wait.deadline <= time) t->wait.is_due = 1, request_stop(t);
 }
 
+static int is_restart(const struct thread *t, const struct timed_call *call, u64 timeout) {
+    return t->wait.will_restart && t->wait.call == call && t->wait.timeout == timeout;
+}
+
+void drop_deadline(struct thread *t) { t->wait.call = 0, t->wait.will_restart = 0; }
+
+/*
+ * Notes the deadline of a call that does not begin yet, if it has one. A later begin_wait keeps it, as after a restart. Returns 0 if the
+ * timeout is one that only the kernel can handle.
+ */
+int hold_deadline(struct thread *t, registers *r) {
+    const struct timed_call *call = timed_call(r->number);
+    u64 timeout = *argument(r, call->timeout);
+    if (is_restart(t, call, timeout)) return 1;
+    drop_deadline(t);
+    if (call->format == MILLISECONDS ? (int)timeout < 0 : !timeout) return !is_sleep(call);
+    int clock_id = clock_of(r);
+    i64 ns = read_timeout(t, call, timeout);
+    if (clock_id == NOT_HELD || ns < 0) return 0;
+    t->wait.call = call, t->wait.timeout = timeout, t->wait.will_restart = 1;
+    t->wait.is_absolute = clock_id != RELATIVE, t->wait.is_nap = clock_id == RELATIVE && ns < MS_NS;
+    t->wait.deadline = t->wait.is_absolute ? deadline_at(ns, clock_id) : now() + ns;
+    return 1;
+}
+
 /* Takes the timeout out of a call. One whose deadline has passed is still made, because it may succeed without waiting. */
 void begin_wait(struct thread *t, registers *r) {
     const struct timed_call *call = timed_call(r->number);
     if (!call) return;
     u64 *timeout = argument(r, call->timeout);
-    int is_restart = t->wait.will_restart && t->wait.call == call && t->wait.timeout == *timeout;
-    t->wait.call = 0, t->wait.will_restart = t->wait.is_due = 0;
-    if (!is_restart && !set_deadline(t, r, call)) return;
+    int keeps_deadline = is_restart(t, call, *timeout);
+    drop_deadline(t), t->wait.is_due = 0;
+    if (!keeps_deadline && !set_deadline(t, r, call)) return;
     t->wait.call = call, t->wait.timeout = *timeout, t->on_return = end_wait;
     *timeout = call->format == MILLISECONDS ? -1 : 0;
     if (is_sleep(call)) r->number = __NR_pause;
@@ -172,7 +197,7 @@ void restart_unless_handled(struct thread *t, registers *r) {
 void interrupt_wait(struct thread *t, registers *r, int signal) {
     if (t->wait.will_restart && signal && has_signal(t->id, "SigCgt:", signal)) {
         if (is_sleep(t->wait.call) && write_time_left(t, r)) r->result = -EFAULT, set_registers(t, r);
-        t->wait.call = 0, t->wait.will_restart = 0;
+        drop_deadline(t);
     }
     if (timed_call(r->number) || r->number == __NR_semop) restart_unless_handled(t, r);
 }

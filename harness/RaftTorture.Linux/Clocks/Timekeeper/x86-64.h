@@ -7,7 +7,7 @@
 #define START_CODE "mov %rsp, %rdi\n and $-16, %rsp\n call begin"
 #define RELATIVE_ADDRESS(symbol) (&symbol)
 
-enum { SIGNAL_STOP_SHOWS_CALL = 1 };
+enum { SIGNAL_STOP_SHOWS_CALL = 1, CAN_SEED = 1 };
 
 /* The kernel's user_regs_struct, with the registers of a system call named by their roles. */
 typedef struct {
@@ -15,7 +15,7 @@ typedef struct {
     i64 result;
     u64 rcx, arg2, arg1, arg0;
     i64 number;
-    u64 rest[11];
+    u64 ip, rest[10];
 } registers;
 
 INLINE i64 system_call(i64 number, i64 a, i64 b, i64 c, i64 d, i64 e, i64 f) {
@@ -33,3 +33,15 @@ INLINE struct code encode_jump(const char *function, const char *target) {
     enum { JMP = 0xe9, LENGTH = 5 };
     return (struct code){JMP | (u64)(target - (function + LENGTH)) << 8, LENGTH};
 }
+
+INLINE u64 instruction_address(const registers *r) { return r->ip; }
+
+/* rdtsc is 0f 31. rdtscp is 0f 01 f9, and also returns the number of the CPU. */
+INLINE int emulate_cycle_read(registers *r, const unsigned char *code, u64 cycles) {
+    int length = code[0] != 0x0f ? 0 : code[1] == 0x31 ? 2 : code[1] == 0x01 && code[2] == 0xf9 ? 3 : 0;
+    if (length) r->result = cycles & 0xffffffff, r->arg2 = cycles >> 32, r->ip += length;
+    if (length == 3) r->rcx = 0;
+    return length;
+}
+
+INLINE void repeat_call(registers *r) { r->result = r->number, r->ip -= 2; }

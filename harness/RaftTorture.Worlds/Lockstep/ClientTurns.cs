@@ -1,0 +1,80 @@
+using System.Diagnostics;
+
+namespace RaftTorture.Worlds.Lockstep;
+
+/// <summary>
+/// Fixes the order of clients under the seeded scheduler. One client acts at a time, and the nodes get what the clients have sent only when
+/// all of them wait. Requests that are sent together therefore still arrive together.
+/// </summary>
+/// <param name="runWokenNodes">Lets the nodes that have input run until they rest.</param>
+internal sealed class ClientTurns(SocketLoop loop, Action runWokenNodes, IReadOnlyList<SteppedNode> nodes)
+{
+    /// <summary>How long a client may take to act on a response. It may have to start a node or a program first.</summary>
+    private static readonly TimeSpan TurnTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>The same once a client has kept its turn for too long. The run does not repeat then, so it should at least be quick.</summary>
+    private static readonly TimeSpan ShortTimeout = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>After this long without traffic the nodes run, because the client may have used a Unix socket, which is not relayed.</summary>
+    private static readonly TimeSpan Silence = TimeSpan.FromMilliseconds(2);
+
+    private readonly List<Action> _forNodes = [];
+    private readonly List<(object Connection, Action Deliver)> _forClients = [];
+    private bool _hasNewConnection, _hasTimedOut;
+
+    public void HoldForNode(Action deliver) => _forNodes.Add(deliver);
+
+    /// <summary>Holds a response, and whatever follows it on its connection.</summary>
+    /// <returns>False for other data, such as a greeting, which the client must get within its turn.</returns>
+    public bool TryHoldForClient(object connection, bool isResponse, Action deliver)
+    {
+        if (!isResponse && !_forClients.Exists(each => each.Connection == connection))
+            return false;
+        _forClients.Add((connection, deliver));
+        return true;
+    }
+
+    /// <summary>Lets the node accept at once, because it may have to greet the client before that sends anything.</summary>
+    public void NoteConnection() => _hasNewConnection = true;
+
+    /// <summary>Waits until the client that acts has sent a request, or has finished.</summary>
+    public void AwaitTurnEnd(ClientRelays clients, TimeSpan timeout)
+    {
+        var start = Stopwatch.GetTimestamp();
+        var limit = _hasTimedOut ? timeout : TurnTimeout;
+        while (clients.IsAnyBusy && Stopwatch.GetElapsedTime(start) < limit)
+        {
+            var isSilent = !loop.Poll(Silence);
+            if (isSilent)
+                loop.Woken.UnionWith(nodes.Select(node => node.Name));
+            if (isSilent || _hasNewConnection)
+                RunNodes();
+        }
+
+        _hasTimedOut |= clients.IsAnyBusy;
+        clients.ForgetBusy();
+    }
+
+    /// <summary>Gives one client its response, or else gives the nodes all requests.</summary>
+    /// <returns>False if nothing was held.</returns>
+    public bool GiveNextTurn(ClientRelays clients)
+    {
+        var isForClient = _forClients is [_, ..];
+        var connection = isForClient ? _forClients[0].Connection : null;
+        Action[] deliveries = [.. isForClient ? _forClients.Where(each => each.Connection == connection).Select(e => e.Deliver) : _forNodes];
+        _forClients.RemoveAll(each => each.Connection == connection);
+        if (!isForClient)
+            _forNodes.Clear();
+        foreach (var deliver in deliveries)
+            deliver();
+        if (isForClient)
+            AwaitTurnEnd(clients, ShortTimeout);
+        return deliveries is not [];
+    }
+
+    private void RunNodes()
+    {
+        _hasNewConnection = false;
+        runWokenNodes();
+    }
+}
