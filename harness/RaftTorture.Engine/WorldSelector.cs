@@ -25,6 +25,8 @@ public static class WorldSelector
     public static void Enter(ResolvedPlan resolved)
     {
         PlanValidation.Demand(resolved.Plan);
+        foreach (var words in resolved.World.IsStepped ? SteppedNode.CheapCompilation.Select(each => each.Split('=')) : [])
+            Environment.SetEnvironmentVariable(words[0], words[1]);
         if (resolved.World.NeedsNamespaces)
             NetnsReexec.Enter();
     }

@@ -38,6 +38,12 @@ public class ReproducerFileTests : ValidationFixture
         Base with { Method = Method.Run, Options = ["--node-arg=a: b"], FailedWith = new Dictionary<string, string> { ["a #.py"] = "12" } },
         Base with { Method = Method.Run, Needs = ["power", "shutdown"] },
         Base with { Method = Method.Run, Needs = [] },
+        Base with
+        {
+            Method = Method.Fuzz,
+            Episodes = ["walk/three"],
+            Recording = new("0123") { IsExact = true, Cluster = new(5, 6), Plan = new(NodeCount: 3), Inputs = [new(new(), ["a'b"], null)] },
+        },
     }.Select((finding, n) => new TestCaseData(finding).SetArgDisplayNames($"{finding.Method} {n}"));
 
     [TestCaseSource(nameof(Findings))]
@@ -70,6 +76,8 @@ public class ReproducerFileTests : ValidationFixture
 
     [TestCase("id: a\nrule: majority\nsed: 1", 3)]
     [TestCase("id: a\nrule: majorty", 2)]
+    [TestCase("id: a\nrule: majority\nrecording: '{\"steps\":'", 3)]
+    [TestCase("id: a\nrule: majority\nrecording: '{\"steps\":\"1\"}'", 3)]
     [TestCase("rule: majority", 1)]
     [TestCase("id: a", 1)]
     [TestCase("id: a\nrule: majority\nepisodes: [walk/three]", 1)]

@@ -21,6 +21,7 @@ internal sealed class TortureRun : IDisposable
         string[] harness = ["dotnet", Beside("raft-torture.dll"), .. words, store ?? _store.FullName, .. flags];
         var start = new ProcessStartInfo("setsid", [.. DefaultSignals.Prefix, .. under ?? [], .. harness])
         {
+            RedirectStandardInput = flags.Contains("--pause-at"),
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             Environment = { ["DOTNET_EnableDiagnostics"] = "0" }, // A killed harness would leave its files for debuggers.
@@ -33,11 +34,14 @@ internal sealed class TortureRun : IDisposable
         }
 
         _process = Process.Start(start)!;
-        _output = _process.StandardOutput.ReadToEndAsync();
+        _output = ReadOutputAsync();
         _error = _process.StandardError.ReadToEndAsync();
     }
 
     public Process Process => _process;
+
+    /// <summary>What it has printed so far.</summary>
+    public string OutputSoFar { get; private set; } = "";
 
     /// <summary>Where its runs are kept.</summary>
     public string Store => _store.FullName;
@@ -153,6 +157,14 @@ internal sealed class TortureRun : IDisposable
 
         _process.Dispose();
         _store.Delete(recursive: true);
+    }
+
+    private async Task<string> ReadOutputAsync()
+    {
+        var buffer = new char[1 << 16];
+        while (await _process.StandardOutput.ReadAsync(buffer) is > 0 and var count)
+            OutputSoFar += new string(buffer, 0, count);
+        return OutputSoFar;
     }
 
     private static string Beside(string file) => Path.Combine(AppContext.BaseDirectory, file);

@@ -54,7 +54,7 @@ public class ForecastTrialTests
     {
         var plan = ForecastTrial.PlanFrom(new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"], LivenessSeconds = 1 });
         var cluster = new MemoryCluster(system, 3, seed: 1);
-        var trial = ForecastTrial.Create(plan, cluster);
+        var trial = ForecastTrial.Create(plan, cluster, new());
         cluster.Run(trial);
         return trial;
     }

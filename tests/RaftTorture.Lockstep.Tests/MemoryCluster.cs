@@ -464,8 +464,12 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         ? [.. _nodes.Values.Where(node => node.IsUp).Select(node => (node.Name, $"{node.Replica.AppliedIndex}", node.Digest))]
         : [];
 
+    /// <summary>The actions so far; null if they are not kept.</summary>
+    public List<LockstepMove>? Moves { get; init; }
+
     public void Record(LockstepMove move)
     {
+        Moves?.Add(move);
         if (move.Kind == MoveKind.Sentence)
             Story.Add(move.Text!);
         if (_exits.Count > 0 || IsTimeUp)

@@ -86,7 +86,8 @@ public static class Retest
         {
             var failure = seen?.Example.Observation ?? "It failed again.";
             var renamed = seen is null || seen.Id == known.Id ? "" : $" Its id is now {seen.Id}.";
-            return new(known, RetestStatus.StillFailing, failure + renamed) { Title = seen?.Title ?? known.Title };
+            var exactly = seen?.Example.Reproducer?.Repeats(known) is true ? "It took the same steps as its recording. " : "";
+            return new(known, RetestStatus.StillFailing, exactly + failure + renamed) { Title = seen?.Title ?? known.Title };
         }
 
         if (replays.OtherFailures is [_, ..] others)

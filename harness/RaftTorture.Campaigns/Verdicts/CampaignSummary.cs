@@ -137,9 +137,11 @@ public record CampaignSummary
         // A shrunk plan has lost the faults that it does not need, and its run is unknown unless all the others take effect.
         if (finding.Shrunk is { Rate: { } rate } shrunk)
             return test with { Plan = shrunk.Plan, Rate = rate, Needs = had?.Intersect([RunConditions.Shutdown]).ToList() };
-        var before = Plan.Known?.FirstOrDefault(each => each.Id == test.Id && each.Test == test.Test)?.Rate;
+        var known = Plan.Known?.FirstOrDefault(each => each.Id == test.Id && each.Test == test.Test);
+        if (test.Repeats(known))
+            return test with { Rate = known!.Rate };
         var replays = new ReplayCount(ResultsFor([test]).Where(result => result.Test == test.Test), Plan.Build, test.Id);
-        var (failed, runs) = before ?? test.Rate ?? finding.RerunRate ?? new(0, 0);
+        var (failed, runs) = known?.Rate ?? test.Rate ?? finding.RerunRate ?? new(0, 0);
         var all = new FailureRate(failed + replays.Failures, runs + replays.Runs);
         return test with { Rate = all.Runs > 0 ? all : null };
     }

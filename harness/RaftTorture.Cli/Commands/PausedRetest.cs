@@ -11,7 +11,7 @@ using RaftTorture.Worlds.Netns;
 
 namespace RaftTorture.Cli.Commands;
 
-/// <summary><c>retest --pause-at</c>: replays one finding, and keeps its cluster at a step of the timeline for the user to look at.</summary>
+/// <summary><c>retest --pause-at</c>: replays one finding, and keeps its cluster at a step of the timeline.</summary>
 /// <param name="pauseAt">The number of the step before which it stops; null for the failure.</param>
 internal sealed class PausedRetest(Plan plan, int? pauseAt, TextWriter output, CancellationTokenSource quit)
 {
@@ -27,7 +27,7 @@ internal sealed class PausedRetest(Plan plan, int? pauseAt, TextWriter output, C
     private bool _hasPaused;
     private string _runDirectory = "";
 
-    /// <summary>A prefix that runs a command in the namespaces of the cluster. Only another terminal knows the ids outside of them.</summary>
+    /// <summary>A prefix that runs a command in the namespaces of the cluster. Their process ids are not known here.</summary>
     private static string Enter =>
         $"nsenter --all --wd {(NetnsReexec.IsWithoutRoot ? "--preserve-credentials " : "")}"
         + $"--target $(pgrep --parent $(pgrep --parent {NetnsReexec.Owner!.Split(':')[1]}))";
@@ -152,7 +152,7 @@ internal sealed class PausedRetest(Plan plan, int? pauseAt, TextWriter output, C
 
         world.HandOver(node);
         output.WriteLine($"{node} is no longer traced, so its steps may differ from now on. In another terminal, run one of these:");
-        output.WriteLine($"  {Enter} gdb --pid {pid}\n  {Enter} dlv attach {pid}");
+        output.WriteLine($"  {Enter} gdb -ex 'handle SIGPIPE nostop' --pid {pid}\n  {Enter} dlv attach {pid}");
         output.WriteLine("Set a breakpoint, let the node continue, and then type 'step' here.");
     }
 }

@@ -124,7 +124,8 @@ internal static class SweepProgress
             return await run.RunAsync(interrupt);
         var seeded = await (run with { Plan = run.Plan with { Scheduler = Schedulers.Seeded } }).RunAsync(interrupt);
         var (record, hasStarted) = (seeded.Record, seeded.Record.Phases.Any(phase => phase.Phase == Phase.SetUp));
-        var isBroken = hasStarted && record.Verdict.Validity == Validity.Unknown && !record.Moves.Any(move => move.Kind == MoveKind.Scenario);
+        var hasBegun = record.Moves.Any(move => move.Kind == MoveKind.Scenario);
+        var isBroken = hasStarted && !hasBegun && record.Verdict.Validity == Validity.Unknown;
         if (!isBroken || interrupt.IsCancellationRequested || seeded.StoreProblem is not null)
             return seeded;
         run.Warn("the test did not begin under the seeded scheduler, so it runs again under the kernel's, and will not repeat exactly");

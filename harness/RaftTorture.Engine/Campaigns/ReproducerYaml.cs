@@ -24,6 +24,8 @@ internal static partial class ReproducerYaml
     /// <summary>A file has exactly one of these fields.</summary>
     private static readonly string[] Tests = ["episodes", "rule", "plan", "run", "target-check"];
 
+    private static readonly JsonSerializerOptions WithoutComputed = new(RunJson.Line) { IgnoreReadOnlyProperties = true };
+
     public static string Write(Reproducer finding)
     {
         var trigger = finding.Trigger is { IsTested: true } tested && Triggers.ParseId(finding.Id) is null ? tested : null;
@@ -53,7 +55,7 @@ internal static partial class ReproducerYaml
             ("failed-on", finding.FailedOn is { } build ? Quoted(build) : null),
             ("failed-with", finding.FailedWith is { } files ? Mapping([.. files.Select(e => (e.Key, (YamlNode?)Quoted(e.Value)))]) : null),
             ("options", List(finding.Options ?? [])),
-            ("recording", finding.Recording is { } recording ? Text(JsonSerializer.Serialize(recording, RunJson.Line)) : null),
+            ("recording", finding.Recording is { } recording ? Json(recording) : null),
         ];
         return Header + YamlFile.TextOf(Mapping(fields));
 
@@ -61,6 +63,9 @@ internal static partial class ReproducerYaml
             names is null ? null : new(names.Select(name => (YamlNode)name)) { Style = SequenceStyle.Flow };
 
         static YamlSequenceNode? List(IReadOnlyList<string> texts) => texts is [] ? null : new(texts.Select(Quoted));
+
+        static YamlScalarNode Json(RunRecording recording) =>
+            new(JsonSerializer.Serialize(recording, WithoutComputed)) { Style = ScalarStyle.SingleQuoted };
 
         static YamlScalarNode Quoted(string text) => new(text) { Style = ScalarStyle.DoubleQuoted };
     }

@@ -99,7 +99,7 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
         return plan;
     }
 
-    /// <summary>The plan of one replay of a finding of <c>rules</c> or <c>fuzz</c>: its recorded run, or else a run with a new seed.</summary>
+    /// <summary>The plan of one replay of a finding of <c>rules</c> or <c>fuzz</c>: its recorded run, if it has one.</summary>
     public Plan PlanOf(Reproducer finding)
     {
         var plan = WithSystem(new Plan { Seed = finding.Seed, World = WorldCatalog.Lockstep });

@@ -39,10 +39,7 @@ public abstract class Sweep
     private readonly TaskCompletionSource _measured = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Dictionary<string, TestRunResult> _kept = [];
     private readonly TrialAdmission _admission;
-
-    /// <summary>The recordings of the kept trials that have failed under the seeded scheduler.</summary>
-    private readonly Dictionary<string, RunRecording> _recordings = [];
-
+    private readonly TrialRecordings _recordings = new();
     private Task? _replayCheck;
 
     /// <summary>Completes when the next trial has ended, which may give an idle job something to do.</summary>
@@ -105,7 +102,7 @@ public abstract class Sweep
             return new(Case?.Number ?? 0, Validity.Unknown)
             {
                 Sentence = WhyNotRun,
-                Tests = [.. TestResult.WithEvidence(ledger.Entries, [.. Failures.Select(WithRecording)]), .. Search.ReplayResults],
+                Tests = [.. TestResult.WithEvidence(ledger.Entries, [.. Failures.Select(_recordings.AddTo)]), .. Search.ReplayResults],
                 Subjects = [.. Items(ledger)],
                 Lacks = [.. Lacks.Select(each => each.Id)],
             };
@@ -176,7 +173,7 @@ public abstract class Sweep
         if (Profile.IsMeasured)
             _measured.SetResult();
         await WorkInAllJobsAsync();
-        await MeasureRecordingsAsync(stop.Token);
+        await MeasureRecordingsAsync(isAtEnd: true, stop.Token);
         if (!Profile.IsMeasured && _first is { StartFailure: not null })
             return Finish(_first.Record.Verdict) with { StartFailure = _first.StartFailure };
         var cause = _whyUnmeasured is { } why ? $": {why}" : "";
@@ -204,7 +201,11 @@ public abstract class Sweep
             try
             {
                 while (await _admission.AwaitTurnAsync(job, stop.Token) && await TakeNextAsync(stop.Token) is { } trial)
+                {
                     await RunAsync(trial, () => stop.IsCancellationRequested ? WhyStopped() : null, stop.Token);
+                    await MeasureRecordingsAsync(isAtEnd: false, stop.Token);
+                }
+
                 _admission.Close();
                 if (IsStopped)
                     await stop.CancelAsync();
@@ -310,33 +311,30 @@ public abstract class Sweep
         return directory;
     }
 
-    private Occurrence WithRecording(Occurrence seen)
-    {
-        var recording = _recordings.GetValueOrDefault(Path.GetFileName(seen.Directory));
-        return seen with { Reproducer = seen.Reproducer! with { Recording = recording is null ? null : recording with { Test = seen.Reproducer.Test } } };
-    }
-
     /// <summary>Replays the recording of each finding once, so that the finding can say whether it replays exactly.</summary>
-    private async Task MeasureRecordingsAsync(CancellationToken stop)
+    /// <param name="isAtEnd">Before the end, only findings whose trial can no longer be replaced by a shorter one are due.</param>
+    private async Task MeasureRecordingsAsync(bool isAtEnd, CancellationToken stop)
     {
-        var trials = Case is { IsComparison: true } ? [] : Failures.DistinctBy(seen => seen.Id).Select(seen => Path.GetFileName(seen.Directory));
-        try
+        while (Case is not { IsComparison: true } && TakeUnmeasured() is { } trial)
+            await _recordings.MeasureAsync(trial, new ExactReplay(Template, _directory.Value.Path), stop);
+
+        string? TakeUnmeasured()
         {
-            await Parallel.ForEachAsync(trials.Distinct().ToList(), stop, async (trial, _) =>
+            lock (_gate)
             {
-                if (_recordings.GetValueOrDefault(trial) is not { IsExact: null } recording)
-                    return;
-                var measured = await new ExactReplay(Template, _directory.Value.Path).MeasureAsync(recording, stop);
-                Enter(() => _recordings[trial] = measured);
-            });
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
-        {
-            // The remaining findings say that their replay was not tried.
+                if (stop.IsCancellationRequested || !_recordings.HasUnmeasured)
+                    return null;
+                var settled = SettledIds.ToList();
+                var due = Failures.DistinctBy(seen => seen.Id).Where(seen => isAtEnd || settled.Contains(seen.Id));
+                return due.Select(TrialRecordings.TrialOf).FirstOrDefault(_recordings.TryBeginMeasuring);
+            }
         }
     }
 
-    /// <summary>Chooses the scheduler of a trial. The first that could have the seeded one checks it, and the others go on meanwhile.</summary>
+    /// <summary>
+    /// Chooses the scheduler of a trial. The first that could have the seeded one checks it. The others go on meanwhile, unless there is a
+    /// failure that needs a recording.
+    /// </summary>
     private async Task<string> ChooseSchedulerAsync(SweepTrial trial, CancellationToken stop)
     {
         if ((trial.Plan.Scheduler ?? trial.Scheduler) is { } chosen)
@@ -344,9 +342,9 @@ public abstract class Sweep
         Task? check = null;
         lock (_gate)
         {
-            var isWorthIt = _watch.Elapsed > ShortSweep || Search.Ledger.Failures.Any();
-            if (isWorthIt && _replayCheck is null && Profile is { IsMeasured: true, ReplayProblem: null } && !Plan.StopAtViolation)
-                check = _replayCheck = Task.Run(CheckAsync, CancellationToken.None);
+            var isOpen = Profile is { IsMeasured: true, ReplayProblem: null } && !Plan.StopAtViolation;
+            if (isOpen && (Search.Ledger.Failures.Any() || (_replayCheck is null && _watch.Elapsed > ShortSweep)))
+                check = _replayCheck ??= Task.Run(CheckAsync, CancellationToken.None);
         }
 
         await (check ?? Task.CompletedTask);
@@ -390,7 +388,7 @@ public abstract class Sweep
         {
             _storeProblem ??= result.StoreProblem;
             _abilities ??= trial.IsOnBaseline ? null : stepped?.Conductor.Abilities;
-            if (result.Record.Phases.Any(phase => phase.Phase == Phase.SetUp) && !trial.IsOnBaseline)
+            if (result.Record.Phases.Any(phase => phase.Phase == Phase.SetUp) && trial is { IsOnBaseline: false, Recording: null })
             {
                 _first = _first is not null && Facts(_first).Any() ? _first : result;
                 _failedMeasurements += Profile.IsMeasured ? 0 : result.StartFailure is null ? 1 : 2;
@@ -399,7 +397,11 @@ public abstract class Sweep
             var end = new TrialEnd(result.Record.Verdict, whyStopped(), result.Record.Phases[^1].TimeNs / 1e9) { Result = stepped?.Result };
             end = result.StoreProblem is null ? end : end with { Result = null };
             if (seed is not null && stepped is not null && end.Verdict.Validity == Validity.Invalid)
-                end = end with { Recording = _recordings[trial.Name] = Record(result.Record, stepped) };
+            {
+                var recording = RunRecording.Create(result.Record.Plan, seed, stepped, result.Record.Moves);
+                end = end with { Recording = _recordings.Add(trial, recording) };
+            }
+
             var outcome = RuleOutcome.From(end.Verdict, end.Result, rule: null);
             _whyUnmeasured = Profile.IsMeasured ? null : RuleOutcome.WithBlocker(outcome.Why, outcome.Blocker);
             var line = $"{trial.Name} after {end.Seconds:0.0} s: {trial.Add(end)}";
@@ -425,12 +427,6 @@ public abstract class Sweep
             stepped = trial.Create(cluster, trial.Recording?.Inputs[0].Profile ?? known);
             stepped.Recording = trial.Recording;
             return stepped;
-        }
-
-        RunRecording Record(RunRecord failed, SteppedTrial ended)
-        {
-            var recording = RunRecording.Create(failed.Plan, seed!, ended, failed.Moves);
-            return recording with { IsExact = recording.Steps == trial.Recording?.Steps ? true : null };
         }
 
         bool TimedOutAtStart(TestRunResult attempt) =>
@@ -468,11 +464,12 @@ public abstract class Sweep
                 .Append(new(TestRun.WarningsName, string.Join('\n', warnings.Select(entry => entry.Value).Append(warning))));
         }
 
-        KeyValuePair<string, string>[] digest = Profile.DigestProblem is { } why ? [new("digest", $"ignored, because {why}")] : [];
-        KeyValuePair<string, string>[] replay = Profile.ReplayProblem is { } text ? [new("replay", ForecastTrial.DescribeReplay(text))] : [];
+        KeyValuePair<string, string>[] notes = Profile.DigestProblem is { } why ? [new("digest", $"ignored, because {why}")] : [];
+        if (Profile.ReplayProblem is { } problem)
+            notes = [.. notes, new("replay", ForecastTrial.DescribeReplay(problem))];
         var record = new RunRecord(
             Plan, [], [], [], [new(Phase.SetUp, 0), new(Phase.Done, (long)_watch.Elapsed.TotalNanoseconds)],
-            verdict with { Facts = [.. verdict.Facts, .. _first is null ? [] : Facts(_first), .. digest, .. replay] },
+            verdict with { Facts = [.. verdict.Facts, .. _first is null ? [] : Facts(_first), .. notes] },
             [.. environment, new(RepeatCommand.EnvironmentName, Template.Repeat)]);
         var directory = _directory.Value;
         if (_storeProblem is not null && verdict.Validity == Validity.Invalid)

@@ -125,7 +125,8 @@ internal sealed class Timekeeper : IDisposable
     /// <param name="hold">Which disk calls are held from the start.</param>
     public string[] Command(IReadOnlyList<string> command, long offsetNs, DiskHold hold = DiskHold.None) =>
     [
-        Program.Path, _name, $"{offsetNs}", $"{(int)hold}", _data, _callLog, _fileLog, $"{Seed}", $"{WallOffsetNs}", IsDebuggable ? "1" : "0",
+        Program.Path, _name, $"{offsetNs}", $"{(int)hold}", _data, _callLog, _fileLog,
+        $"{Seed}", $"{WallOffsetNs}", IsDebuggable ? "1" : "0",
         ExternalProgram.Locate(command[0]) ?? command[0], .. command.Skip(1),
     ];
 

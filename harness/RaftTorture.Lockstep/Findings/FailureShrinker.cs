@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
@@ -116,9 +117,10 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
     };
 
     /// <summary>
-    /// Whether the next attempt needs the kernel's scheduler, as a race may. The first does not, so that the failure can get a recording.
+    /// The scheduler under which it has failed, because a race may need that one. It is null for the first attempt after a failure under
+    /// the kernel's, so that the failure can get a recording.
     /// </summary>
-    public bool NeedsKernelScheduler => Attempts > 0 && Failure.Recording is null;
+    public string? Scheduler => Failure.Recording is not null ? Schedulers.Seeded : Attempts > 0 ? Schedulers.Kernel : null;
 
     /// <summary>Whether the attempt that <see cref="PlanNext"/> has chosen needs disks with ext4's default mount options.</summary>
     public bool WantsExt4Defaults => _next is { HasExt4Defaults: true };

@@ -23,7 +23,7 @@ internal sealed class FuzzSearch(
     /// <summary>How often an inconclusive episode is repeated. A repeat in which its fault is not triggered decides nothing.</summary>
     private const int MaxRepeats = 4;
 
-    /// <summary>One cluster of the search in this many keeps the kernel's scheduler, which also switches threads between system calls.</summary>
+    /// <summary>One cluster in this many keeps the kernel's scheduler, which also switches threads between system calls.</summary>
     private const int KernelOneIn = 3;
 
     /// <summary>How many failures may wait for replays, and how many inconclusive trials are kept. Each has files on the disk.</summary>
@@ -207,7 +207,7 @@ internal sealed class FuzzSearch(
         var (first, attempt) = (failure.First, new EpisodeBatch(failure.BeginAttempt()));
         var trial = Create(
             "shrink", attempt, ended => EndAttempt(failure, ended), first.WritesBack, first.SnapshotThreshold, failure.WantsExt4Defaults);
-        return trial with { Scheduler = failure.NeedsKernelScheduler ? Schedulers.Kernel : null };
+        return trial with { Scheduler = failure.Scheduler };
     }
 
     /// <summary>The outcomes of the episodes that a trial has ended, and of the one in which it got stuck.</summary>

@@ -136,6 +136,9 @@ public sealed record Reproducer(string Id, long Seed)
     [JsonIgnore]
     public RunRecording? OwnRecording => Recording?.Test == Test ? Recording : null;
 
+    /// <summary>Whether its recording has the same steps as another one's. Such a replay says nothing about a rate.</summary>
+    public bool Repeats(Reproducer? earlier) => Recording is not null && Recording.Steps == earlier?.Recording?.Steps;
+
     /// <summary>The scheduler under which it has failed, and with which its rate was measured.</summary>
     internal string Scheduler => Recording is null ? Schedulers.Kernel : Schedulers.Seeded;
 

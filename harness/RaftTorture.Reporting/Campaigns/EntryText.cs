@@ -41,6 +41,8 @@ internal static class EntryText
             yield return ("ext4", ext4);
         if (seen is { BrokenRule: null, Rate: { } rate, Trigger.IsTested: false } && rate.Failed == 0)
             yield return ("replays", $"It did not reproduce in {English.Count(rate.Runs, "replay")}.");
+        if (FindingAssumptions.DescribeReplay(seen) is { } replay)
+            yield return ("exact", replay);
         if (seen.Guess is { } guess)
             yield return ("guess", guess);
         if (seen.SecondReading is { } advice)

@@ -33,6 +33,16 @@ internal static class FindingAssumptions
         var rate => $"It did not occur in {English.Count(rate.Runs, "replay")} with ext4's default mount options.",
     };
 
+    /// <summary>Says whether the reproducer of a lockstep test replays exactly; null for any other test.</summary>
+    public static string? DescribeReplay(Occurrence seen) => seen.Reproducer switch
+    {
+        not { Method: Method.Rules or Method.Fuzz } => null,
+        { Recording: null } => "It failed under the kernel's scheduler, so its replays take other steps.",
+        { Recording.IsExact: true } => "Its reproducer replays it step for step on this build, as one replay has shown.",
+        { Recording.IsExact: false } => "A replay of its recording took other steps, so it does not replay exactly.",
+        _ => "It has a recording, but the time was up before a replay could show whether that is exact.",
+    };
+
     public static IEnumerable<(string Name, string Text)> Of(Occurrence seen, FailedTest test)
     {
         yield return ("Disk", string.Join(' ', Disk(seen, test).DefaultIfEmpty("The test injects no crash and no disk fault.")));

@@ -58,7 +58,8 @@ internal sealed class FindingMarkdown
         Section("Similar tests that pass", Limit(passing, factor: 4, gap: count => $"- ({count:N0} more)"));
         var assumptions = test is null ? [] : FindingAssumptions.Of(seen, test);
         Section("Assumptions", assumptions.Select(each => $"- **{each.Name}:** {MarkdownText.Of(each.Text)}"));
-        Section("To reproduce it", [$"RaftTorture found it as {MarkdownText.Of(seen.Id)}.{Rate(seen)}"]);
+        var found = $"RaftTorture found it as {MarkdownText.Of(seen.Id)}.{Rate(seen)} {FindingAssumptions.DescribeReplay(seen)}";
+        Section("To reproduce it", [found.TrimEnd()]);
         var repeat = command.Split('\n').Select(line => Clean(line, Math.Max(_limit.Chars, MaxCommandChars)));
         Paragraph(MarkdownText.Fenced("sh", string.Join('\n', repeat)).TrimEnd());
         return _text.ToString();

@@ -12,11 +12,11 @@ public sealed record SweepRow(Verdict Part)
 {
     internal const string StateFact = "state", TestsFact = "trials", PartialFact = "pairs left", DirectoryFact = "directory",
         RepeatFact = "repeat", HarmFact = "harm", TitleFact = "likely cause", EpisodeFact = "episode", OthersFact = "other failures",
-        PassesFact = "passes", IdFact = "id", SeenFact = "repeated", StoryFact = "story ";
+        PassesFact = "passes", IdFact = "id", SeenFact = "repeated", ExactFact = "exact", StoryFact = "story ";
 
     /// <summary>The facts that are shown below a timeline, with their labels.</summary>
     private static readonly (string Fact, string Label)[] Labels =
-        [(OthersFact, "also"), (EpisodeFact, "fails"), (PassesFact, "passes"), (IdFact, "id"), (SeenFact, "seen")];
+        [(OthersFact, "also"), (EpisodeFact, "fails"), (PassesFact, "passes"), (IdFact, "id"), (SeenFact, "seen"), (ExactFact, "exact")];
 
     public string Name => Part.Checker;
 

@@ -96,7 +96,7 @@ internal static class SweepVerdict
 
     private static IEnumerable<KeyValuePair<string, string>> Evidence(Occurrence seen) => Facts([
         (IdFact, seen.Id), (HarmFact, $"{seen.Harm}"), (DirectoryFact, seen.Directory), (RepeatFact, seen.Repeat),
-        (PassesFact, string.Join('\n', FindingTitle.PassingTests(seen.Trigger))),
+        (PassesFact, string.Join('\n', FindingTitle.PassingTests(seen.Trigger))), (ExactFact, FindingAssumptions.DescribeReplay(seen)),
         .. seen.Story.Select((sentence, n) => ($"{StoryFact}{n + 1}", sentence)),
     ]);
 

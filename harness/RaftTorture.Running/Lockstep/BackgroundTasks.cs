@@ -25,7 +25,7 @@ internal sealed class BackgroundTasks
     }
 
     /// <summary>Starts a task on another thread, and waits until it has ended.</summary>
-    /// <param name="meanwhile">Called repeatedly, with the time of the <see cref="StepClock"/> that has passed outside of its calls.</param>
+    /// <param name="meanwhile">Called repeatedly, with the time that has passed outside of its own calls.</param>
     public Task Run(Func<Task> startAsync, Action<TimeSpan> meanwhile) =>
         _clock is null ? RunInRealTime(Task.Run(startAsync), meanwhile) : RunInSteps(startAsync, meanwhile, _clock);
 

@@ -12,10 +12,13 @@ internal sealed class ClientTurns(SocketLoop loop, Action runWokenNodes, IReadOn
     /// <summary>How long a client may take to act on a response. It may have to start a node or a program first.</summary>
     private static readonly TimeSpan TurnTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>The same once a client has kept its turn for too long. The run does not repeat then, so it should at least be quick.</summary>
+    /// <summary>The same once a client has kept its turn for too long. The run does not repeat then anyway.</summary>
     private static readonly TimeSpan ShortTimeout = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>After this long without traffic the nodes run, because the client may have used a Unix socket, which is not relayed.</summary>
+    /// <summary>
+    /// After this long without traffic the nodes that rest get a step, because the client may have used a Unix socket, which is not
+    /// relayed. Otherwise that step does nothing.
+    /// </summary>
     private static readonly TimeSpan Silence = TimeSpan.FromMilliseconds(2);
 
     private readonly List<Action> _forNodes = [];
@@ -46,7 +49,7 @@ internal sealed class ClientTurns(SocketLoop loop, Action runWokenNodes, IReadOn
         {
             var isSilent = !loop.Poll(Silence);
             if (isSilent)
-                loop.Woken.UnionWith(nodes.Select(node => node.Name));
+                loop.Woken.UnionWith(nodes.Where(node => node.IsAtRest).Select(node => node.Name));
             if (isSilent || _hasNewConnection)
                 RunNodes();
         }
@@ -59,17 +62,21 @@ internal sealed class ClientTurns(SocketLoop loop, Action runWokenNodes, IReadOn
     /// <returns>False if nothing was held.</returns>
     public bool GiveNextTurn(ClientRelays clients)
     {
-        var isForClient = _forClients is [_, ..];
-        var connection = isForClient ? _forClients[0].Connection : null;
-        Action[] deliveries = [.. isForClient ? _forClients.Where(each => each.Connection == connection).Select(e => e.Deliver) : _forNodes];
+        if (_forClients is not [var (connection, _), ..])
+            return DeliverRequests();
+        var due = _forClients.FindAll(each => each.Connection == connection);
         _forClients.RemoveAll(each => each.Connection == connection);
-        if (!isForClient)
-            _forNodes.Clear();
-        foreach (var deliver in deliveries)
-            deliver();
-        if (isForClient)
-            AwaitTurnEnd(clients, ShortTimeout);
-        return deliveries is not [];
+        due.ForEach(each => each.Deliver());
+        AwaitTurnEnd(clients, ShortTimeout);
+        return true;
+    }
+
+    private bool DeliverRequests()
+    {
+        List<Action> due = [.. _forNodes];
+        _forNodes.Clear();
+        due.ForEach(deliver => deliver());
+        return due is not [];
     }
 
     private void RunNodes()

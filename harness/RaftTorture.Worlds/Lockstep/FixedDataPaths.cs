@@ -2,7 +2,7 @@ using RaftTorture.Linux.Disks;
 
 namespace RaftTorture.Worlds.Lockstep;
 
-/// <summary>Gives nodes data paths that do not depend on the store, because even the length of a path changes what a program does.</summary>
+/// <summary>Gives nodes data paths that do not depend on the store, because even a path's length changes a program's run.</summary>
 /// <remarks>They are links in a file system that only this process and its children see, mounted on a directory that is empty.</remarks>
 internal static class FixedDataPaths
 {

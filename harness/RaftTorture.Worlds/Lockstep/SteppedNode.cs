@@ -30,15 +30,25 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     /// </summary>
     private const int StepsBeforeParking = 300;
 
+    /// <summary>Makes .NET compile code more cheaply, which is a fifth of the harness's own time in lockstep.</summary>
+    public static readonly string[] CheapCompilation = ["DOTNET_EnableWriteXorExecute=0", "DOTNET_TieredPGO=0"];
+
     /// <summary>
-    /// Turns off two features of .NET that every step would wait for: spinning idle threads, and recompiling hot code. They take more than
-    /// half of a trial's time.
+    /// Also turns off two features of .NET that every step would wait for: spinning idle threads, and recompiling hot code. They take more
+    /// than half of a trial's time.
     /// </summary>
     public static readonly string[] QuietRuntime =
-        ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0", "DOTNET_TC_CallCountingDelayMs=FFFFFFF"];
+        [.. CheapCompilation, "DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0", "DOTNET_TC_CallCountingDelayMs=FFFFFFF"];
 
-    /// <summary>The variables that differ between two runs of one command. A program allocates memory for each, so its run would too.</summary>
-    private static readonly string[] VaryingVariables = ["PWD", "OLDPWD", "_", "SHLVL", FileLogVariable, .. NetnsReexec.Variables];
+    /// <summary>
+    /// The variables of the harness, the shell and the terminal. A seeded node does not get them, because it allocates memory for each, and
+    /// would take other steps in another folder or terminal.
+    /// </summary>
+    private static readonly string[] VaryingVariables =
+    [
+        FileLogVariable, .. NetnsReexec.Variables, "PWD", "OLDPWD", "_", "SHLVL", "SUDO_COMMAND", "TERM", "TERM_PROGRAM",
+        "TERM_PROGRAM_VERSION", "TMUX", "TMUX_PANE", "SSH_CLIENT", "SSH_CONNECTION", "SSH_TTY", "XDG_SESSION_ID", "WINDOWID",
+    ];
 
     /// <summary>The limits on the CPU time of one step.</summary>
     private static readonly TimeSpan StepLimit = TimeSpan.FromMilliseconds(250), RestlessLimit = TimeSpan.FromMilliseconds(2);
@@ -96,6 +106,9 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
 
     public bool IsRestless => _stepsWithoutRest >= RestlessSteps;
 
+    /// <summary>Whether it has done all that it can since its start and since the last jump of its clock.</summary>
+    public bool IsAtRest { get; private set; }
+
     public bool HasEnded => _keeper is { HasEnded: true };
 
     /// <inheritdoc cref="Timekeeper.Unpatched"/>
@@ -132,7 +145,7 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
             WallOffsetNs = Seed is null ? 0 : (Seed.UnixSeconds * 1_000_000_000) - SeededStartNs,
             IsDebuggable = IsDebuggable,
         };
-        (Data, HoldAtStart) = (data, DiskHold.None);
+        (Data, HoldAtStart, IsAtRest) = (data, DiskHold.None, false);
         _keepers.Add(keeper);
         _keeper = keeper;
         string[] unset = Seed is null ? [] : [.. VaryingVariables.Select(variable => $"--unset={variable}")];
@@ -153,7 +166,7 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
             keeper.ShiftWallClock(_wallShiftNs); // A new process begins without the shift.
 
             // The limit halves with each step in which the node stays busy, because it is ever more likely to be spinning.
-            var rests = keeper.Advance(ns, IsRestless ? RestlessLimit : StepLimit / (1 << _stepsWithoutRest));
+            var rests = IsAtRest = keeper.Advance(ns, IsRestless ? RestlessLimit : StepLimit / (1 << _stepsWithoutRest));
             (_stepsWithoutRest, _restingSteps) = rests ? (0, _restingSteps + 1) : (_stepsWithoutRest + 1, _restingSteps);
             if (IsRestless && _restingSteps >= StepsBeforeParking)
                 keeper.ParkBusyThreads();
@@ -171,7 +184,7 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
 
     /// <summary>Finds its process with the most threads, because a script may have started the server; 0 while it is down.</summary>
     public int FindServer() => Pid == 0 || HasEnded ? 0
-        : ProcessTree.Descendants(Pid).DefaultIfEmpty(Pid).Reverse().MaxBy(pid => ProcessTree.ThreadsOf(pid).Count());
+        : ProcessTree.Descendants(Pid).DefaultIfEmpty(Pid).Reverse().MaxBy(pid => ProcessTree.ThreadsOf(pid).Length);
 
     /// <summary>Lets a debugger attach to its current processes.</summary>
     public void HandOver() => (_handedOver = Keeper)?.HandOver();
@@ -193,7 +206,7 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
 
     public void Jump(long ns)
     {
-        _offsetNs += ns;
+        (_offsetNs, IsAtRest) = (_offsetNs + ns, IsAtRest && ns == 0);
         Keeper?.Jump(ns);
     }
 
@@ -206,18 +219,11 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
 
     /// <summary>Makes writes to any TCP socket block while this many bytes are unsent, regardless of the send buffer's size.</summary>
     /// <param name="bytes">Null for no limit.</param>
-    public void LimitUnsentBytes(int? bytes) => NamespaceThread.Do(Inside.Path, () =>
-    {
-        try
-        {
-            File.WriteAllText("/proc/sys/net/ipv4/tcp_notsent_lowat", $"{(uint?)bytes ?? uint.MaxValue}");
-            return true;
-        }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
-        {
-            return false; // A container may not write there. The send buffer of a new connection then adds about 80 kB.
-        }
-    });
+    /// <remarks>Where that cannot be set, the send buffer of a new connection adds about 80 kB.</remarks>
+    public void LimitUnsentBytes(int? bytes) => TrySet("ipv4/tcp_notsent_lowat", $"{(uint?)bytes ?? uint.MaxValue}");
+
+    /// <summary>The kernel adds the IPv6 addresses and routes of a link in real time, and a node may list them.</summary>
+    public void DisableIpv6OnNewLinks() => TrySet("ipv6/conf/default/disable_ipv6", "1");
 
     public void HoldDisk(DiskHold hold) => Keeper?.HoldDisk(hold);
 
@@ -257,6 +263,20 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     /// <summary>Whether a thread runs, waits for the disk, or is stopped by a debugger.</summary>
     private static bool IsBusy(int pid) =>
         ProcessTree.ThreadsOf(pid).Any(thread => ProcStat.OfThread(pid, Path.GetFileName(thread)) is { State: 'R' or 'D' or 't' });
+
+    /// <summary>Changes a setting of its network, unless a container forbids that.</summary>
+    private void TrySet(string name, string value) => NamespaceThread.Do(Inside.Path, () =>
+    {
+        try
+        {
+            File.WriteAllText($"/proc/sys/net/{name}", value);
+            return true;
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    });
 
     /// <summary>Its timeouts are real, so it gets the time of the tick. A breakpoint holds the whole cluster.</summary>
     private void AwaitDebuggedProgram(long ns)

@@ -3,7 +3,6 @@
 import base64
 import itertools
 import json
-import os
 import socket
 import sys
 import time
@@ -31,18 +30,22 @@ class Connection:
         try:
             self.socket = socket.create_connection((host, int(port)), timeout=2)
             self.lines = self.socket.makefile("rb")
-            self.inbox = "_INBOX." + os.urandom(8).hex()
             self.numbers = itertools.count()
-            if not self.lines.readline().startswith(b"INFO"):
+            greeting = self.lines.readline()
+            if not greeting.startswith(b"INFO"):
                 raise Refused("no greeting")
+            # A test replays exactly only if the inbox is not random, and if the first request is one write.
+            server = json.loads(greeting[len("INFO"):])
+            self.inbox = f"_INBOX.{server['server_id'][-12:]}-{server['client_id']}"
             options = {"verbose": False, "pedantic": False, "headers": True, "no_responders": True,
                        "lang": "python", "version": "1", "protocol": 1}
-            self.send(f"CONNECT {json.dumps(options)}\r\nSUB {self.inbox}.* 1\r\n".encode())
+            self.unsent = f"CONNECT {json.dumps(options)}\r\nSUB {self.inbox}.* 1\r\n".encode()
         except OSError as failure:
             raise Refused(f"cannot connect: {failure}") from failure
 
     def send(self, data: bytes) -> None:
-        self.socket.sendall(data)
+        self.socket.sendall(self.unsent + data)
+        self.unsent = b""
 
     def request(self, subject: str, payload: bytes, headers: dict | None = None, timeout: float = 5) -> dict:
         """The answer to a message, as JSON."""

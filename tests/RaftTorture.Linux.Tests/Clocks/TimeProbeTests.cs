@@ -37,11 +37,11 @@ public sealed partial class TimeProbeTests
     [OneTimeTearDown]
     public void TearDown() => _directory?.Dispose();
 
-    [TestCaseSource(nameof(Probes))]
-    public void A_program_behaves_the_same_with_and_without_the_tracer(string probe)
+    [TestCaseSource(nameof(Cases))]
+    public void A_program_behaves_the_same_with_and_without_the_tracer(string probe, ulong? seed)
     {
         using var native = Start([_program, "native", probe]);
-        using var keeper = new Timekeeper();
+        using var keeper = new Timekeeper { Seed = seed, WallOffsetNs = DateTimeOffset.UtcNow.ToUnixTimeSeconds() * 1_000_000_000 };
         using var traced = Start(keeper.Command([_program, "held", probe], Timekeeper.OffsetOfNow()));
 
         Assert.That(keeper.TryConnect(Hang.Limit), Is.True);
@@ -63,6 +63,9 @@ public sealed partial class TimeProbeTests
         Assert.That(process.ExitCode, Is.Zero);
         return program;
     }
+
+    private static IEnumerable<object?[]> Cases() =>
+        from probe in Probes() from seed in Timekeeper.CanSeed ? [null, 1] : new ulong?[] { null } select new object?[] { probe, seed };
 
     private static IEnumerable<string> Probes() => ProbeName().Matches(File.ReadAllText(Source())).Select(match => match.Groups[1].Value);
 

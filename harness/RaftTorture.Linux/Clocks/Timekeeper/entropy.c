@@ -19,9 +19,24 @@ u64 next_random(u64 *state) {
 
 void seed_entropy(u64 seed) { is_seeded = 1, entropy = next_random(&seed); }
 
-/* Runs in the child, before its exec. Both settings are inherited. */
-void fix_addresses_and_cycles(void) {
+static int comes_before(const char *one, const char *other) {
+    while (*one && *one == *other) one++, other++;
+    return *one < *other;
+}
+
+/* The harness passes its variables in a random order, and a program allocates memory for them in that order. */
+static void sort(const char **environment) {
+    for (const char **next = environment; *next; next++) {
+        const char *variable = *next, **at = next;
+        for (; at > environment && comes_before(variable, at[-1]); at--) *at = at[-1];
+        *at = variable;
+    }
+}
+
+/* Runs in the child, before its exec. Its own children inherit all of this. */
+void prepare_seeded_program(const char **environment) {
     enum { ADDR_NO_RANDOMIZE = 0x40000 };
+    sort(environment);
     CALL(personality, ADDR_NO_RANDOMIZE);
     CALL(prctl, PR_SET_TSC, PR_TSC_SIGSEGV);
 }
@@ -56,15 +71,36 @@ static int is_cpu_list(const struct stat *file) {
     return file->st_ino == list.st_ino && file->st_dev == list.st_dev;
 }
 
-/* Answers a read of /dev/random, /dev/urandom or the list of CPUs. Returns 0 for any other file. */
+static int is_own_stat(const struct thread *t, const struct stat *file) {
+    char path[64];
+    struct stat own;
+    expand_proc(path, "/proc/#/stat", t->process);
+    return !file->st_size && !CALL(newfstatat, AT_FDCWD, path, &own) && file->st_ino == own.st_ino && file->st_dev == own.st_dev;
+}
+
+/* Servers tell their peers how much CPU and memory they use. So the counters in /proc/self/stat are all 1. Returns the new length. */
+static i64 flatten_counters(char *line, i64 length) {
+    enum { FIRST_COUNTER = 10, LAST_COUNTER = 24, PROCESSOR = 39 };
+    i64 from = length, to;
+    while (from > 0 && line[from - 1] != ')') from--;
+    for (int field = (to = from, 2); from < length; from++) {
+        field += line[from] == ' ';
+        int is_counter = from > 0 && line[from] != ' ' && ((field >= FIRST_COUNTER && field <= LAST_COUNTER) || field == PROCESSOR);
+        if (!is_counter || line[to - 1] == ' ') line[to++] = is_counter ? '1' : line[from];
+    }
+    return to;
+}
+
+/* Answers a read of /dev/random, /dev/urandom, the list of CPUs or the process's own counters. Returns 0 for any other file. */
 int read_machine_file(struct thread *t, registers *r, int file, const struct stat *status) {
     enum { RANDOM = 0x108, URANDOM = 0x109 };
-    char list[4096];
+    char text[1024];
     if ((status->st_mode & FILE_TYPE) == CHARACTER_DEVICE && (status->st_rdev == RANDOM || status->st_rdev == URANDOM))
         return skip_call(t, r, write_random(t, r->arg1, r->arg2)), 1;
-    if (!is_cpu_list(status) || r->arg2 < 2) return 0;
-    int is_at_end = CALL(read, file, list, sizeof list) <= 0;
-    return skip_call(t, r, is_at_end ? 0 : write_memory(t->id, r->arg1, "0\n", 2) ?: 2), 1;
+    if ((status->st_mode & FILE_TYPE) != REGULAR_FILE || r->arg2 < 2 || !(is_cpu_list(status) || is_own_stat(t, status))) return 0;
+    i64 length = CALL(read, file, text, r->arg2 < sizeof text ? r->arg2 : sizeof text);
+    if (length > 0) length = is_cpu_list(status) ? append(text, "0\n") - text : flatten_counters(text, length);
+    return skip_call(t, r, length > 0 ? write_memory(t->id, r->arg1, text, length) ?: length : length), 1;
 }
 
 /* Returns whether a SIGSEGV came from a read of the cycle counter, which it then answers. Go seeds its scheduler from that. */

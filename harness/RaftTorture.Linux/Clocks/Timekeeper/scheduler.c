@@ -67,13 +67,15 @@ static void run_turn(struct thread *t, i64 limit_ns) {
 
 /* Waits for the threads that the kernel has started, woken or killed, so that the next choice does not depend on their speed. */
 static void await_kernel(void) {
-    for (int is_busy = 1; is_busy;) {
-        is_busy = 0;
+    for (;;) {
+        int is_busy = 0, is_any_in_kernel = 0;
         EACH_THREAD(t) {
             if (t->turn == UNSEEN && t->id == t->process && is_zombie(t)) t->turn = IN_KERNEL; /* It ends after its other threads. */
             is_busy |= t->turn == UNSEEN || (t->turn == IN_KERNEL && !sleeps_in_kernel(t));
+            is_any_in_kernel |= t->turn == IN_KERNEL;
         }
-        if (!is_busy || handle_stop() || await_stop(100000)) continue;
+        if (!is_busy && !(is_any_in_kernel && handle_stop())) return; /* One that seems to sleep may have ended. */
+        if (!is_busy || await_stop(100000)) continue;
         EACH_THREAD(t) if (t->turn == IN_KERNEL && !t->on_return && !sleeps_in_kernel(t)) request_stop(t);
     }
 }

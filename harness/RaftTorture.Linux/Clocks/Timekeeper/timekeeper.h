@@ -280,7 +280,7 @@ extern int is_seeded;
 
 u64 next_random(u64 *state);
 void seed_entropy(u64 seed);
-void fix_addresses_and_cycles(void);
+void prepare_seeded_program(const char **environment);
 void seed_program(const struct thread *t);
 void begin_getrandom(struct thread *t, registers *r);
 void begin_getaffinity(struct thread *t, registers *r);
