@@ -50,6 +50,9 @@ public sealed record SystemFactory(string Name, Func<SystemContext, ISystem> Mak
     /// <summary>The name that its target file gives it; null if it has no target file.</summary>
     internal string? Title { get; init; }
 
+    /// <inheritdoc cref="Described.TargetFile.Checkout"/>
+    internal Described.Checkout? Checkout { get; init; }
+
     /// <summary>Finds out what its user can change. That may run its program.</summary>
     internal Func<Audience> Audience { get; init; } = () => new(SystemSource.Code);
 

@@ -89,6 +89,18 @@ public class ValidateTests : SweepFixture
     }
 
     [Test]
+    public async Task A_second_checkout_is_refused_if_the_target_file_names_the_tested_program_by_its_full_path()
+    {
+        var (system, old) = (TinyRaft(), Directory.CreateDirectory($"{Folder}/old"));
+        File.WriteAllText(system, File.ReadAllText(system).Replace("{here}", Folder));
+        using var run = TortureRun.StartValidate(system, "--baseline", old.FullName);
+
+        var (exitCode, _, error) = await run.EndAsync();
+
+        Assert.That((exitCode, error.Contains("runs the same files")), Is.EqualTo((ExitCode.BadArguments, true)), error);
+    }
+
+    [Test]
     public async Task A_module_that_the_node_imports_is_part_of_its_build()
     {
         var (system, module) = (TinyRaft(("def main():", "import extra\n\n\ndef main():")), Path.Combine(Folder, "extra.py"));

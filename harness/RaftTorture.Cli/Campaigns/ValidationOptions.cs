@@ -48,7 +48,7 @@ internal sealed class ValidationOptions
     public Flag<string?> Baseline { get; } = new(
         "--baseline", "VERSION",
         "Fail only on regressions: replay each failing test on this older build, and accept the bugs that it has too. "
-        + "VERSION is what may follow @ in SYSTEM: a version, an image tag or a path.");
+        + "VERSION is a folder with a second checkout, the path of a program, a version or an image tag.");
 
     public void AddFlagsOfRun(DocumentedCommand command)
     {

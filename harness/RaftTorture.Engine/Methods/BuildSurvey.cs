@@ -47,8 +47,8 @@ public sealed class BuildSurvey(Func<Plan, RunDirectory, CancellationToken, Task
         if (problem is not null && older.Images is [] && !IsNamedAlike(name, version, subject.Build) && !interrupt.IsCancellationRequested)
         {
             throw new PlanException(
-                $"the baseline {version} runs {problem}, so it would hide regressions: "
-                + "let {version} choose the program in the target file, or give the path of an older program that loads its own code");
+                $"the baseline {version} runs {problem}, so it would hide regressions: name a folder with a second checkout, "
+                + "and let the target file find its program through {here}, a relative path or {version}");
         }
 
         // Equal fingerprints do not show that the builds are equal, so the results of a baseline always have an id of their own.
@@ -58,9 +58,9 @@ public sealed class BuildSurvey(Func<Plan, RunDirectory, CancellationToken, Task
     /// <summary>Whether a baseline has another version of a file, as <c>old/src/raft.py</c> is of <c>src/raft.py</c>.</summary>
     private static bool HasOwnCopy(string baseline, string file)
     {
-        if (!SystemName.IsPath(baseline))
+        if (!Path.Exists(baseline))
             return false;
-        var (own, other) = (Path.GetFullPath(baseline).Split('/'), file.Split('/'));
+        var (own, other) = (Path.GetFullPath(baseline).TrimEnd('/').Split('/'), file.Split('/'));
         var common = own.AsSpan().CommonPrefixLength(other);
         var copies =
             from depth in Enumerable.Range(common + 1, Math.Max(0, own.Length - common))
@@ -72,8 +72,10 @@ public sealed class BuildSurvey(Func<Plan, RunDirectory, CancellationToken, Task
     /// <summary>Whether the user has named the tested build as its own baseline.</summary>
     private static bool IsNamedAlike(SystemName tested, string version, TestedBuild build)
     {
-        if (!SystemName.IsPath(version))
-            return tested.Versions.LastOrDefault() == version;
+        if (tested.Versions.LastOrDefault() == version)
+            return true;
+        if (!Path.Exists(version))
+            return false;
         var path = Path.TrimEndingDirectorySeparator(
             File.ResolveLinkTarget(version, returnFinalTarget: true)?.FullName ?? Path.GetFullPath(version));
         return build.Files.Any(file => $"{file}/".StartsWith($"{path}/", StringComparison.Ordinal));

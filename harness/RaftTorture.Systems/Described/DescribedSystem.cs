@@ -60,6 +60,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         return FactoryOf(name, target, TargetOf, Create) with
         {
             Title = target.Name,
+            Checkout = target.Checkout,
             HasCustomCommands = !target.Faults.IsEmpty || !target.Checkers.IsEmpty,
             Options = options,
             ComposeNodes = target.Containers.Compose?.Nodes,

@@ -22,8 +22,11 @@ internal sealed record TargetFile
 
     public required string Name { get; init; }
 
-    /// <summary>The directory that contains the file.</summary>
+    /// <summary>The directory that contains the file, or its counterpart in the <see cref="Checkout"/>.</summary>
     public required string Here { get; init; }
+
+    /// <summary>The second checkout in which its paths lie; null for its own.</summary>
+    public Checkout? Checkout { get; init; }
 
     /// <summary>The program and its arguments. If empty, <see cref="Arguments"/> go to the entry point of the image.</summary>
     public ImmutableArray<Argument> Command { get; init; } = [];

@@ -10,11 +10,11 @@ namespace RaftTorture.Systems.Described;
 
 /// <summary>
 /// A target file and the version selected by <c>--system FILE@1.3</c>. In the file, <c>{version:1.4}</c> stands for that version, with 1.4
-/// as the default; <c>{version}</c> has no default. If the file has neither, the text after the @ must be the path of a program, which
-/// replaces the one in <c>command</c>.
+/// as the default; <c>{version}</c> has no default. If the file has neither, the text after the @ must be a folder, which is a
+/// <see cref="Checkout"/>, or the path of a program, which replaces the one in <c>command</c>.
 /// </summary>
 /// <param name="File">The path of the file.</param>
-/// <param name="Version">A version, the path of a program, or null for the default.</param>
+/// <param name="Version">A version, a folder, the path of a program, or null for the default.</param>
 internal sealed partial record TargetSource(string File, string? Version)
 {
     /// <summary>By version command. A file is read many times, and a command may take long.</summary>
@@ -37,8 +37,18 @@ internal sealed partial record TargetSource(string File, string? Version)
 
     private TargetFile Parse(string yaml, Plan? plan, TargetFile? inCode)
     {
-        var target = TargetYaml.Parse(OptionPlaceholder.Fill(Fill(yaml), plan), File, inCode, MayBeIncomplete);
-        return Version is null || UsesVersion(yaml, plan) ? target : WithProgram(target, Version);
+        var filled = OptionPlaceholder.Fill(Fill(yaml), plan);
+        var target = TargetYaml.Parse(filled, File, inCode, MayBeIncomplete);
+        if (Version is null || UsesVersion(yaml, plan))
+            return target;
+        if (Version.AsSpan().ContainsAny('{', '}'))
+            throw new PlanException($"the path {Version} has a brace, which would begin a placeholder: rename it, or name a link to it");
+        if (!Directory.Exists(Version))
+            return WithProgram(target, Version);
+        if (target.Image is not null || target.Containers.Compose is not null)
+            throw new PlanException($"the folder {Version} would run the same images as {File}: let {{version}} choose their tag");
+        var checkout = Checkout.Find(Version, File);
+        return checkout.MoveDirectory(TargetYaml.Parse(filled, File, inCode, MayBeIncomplete, checkout));
     }
 
     private string ReadWithDefaults()
@@ -105,12 +115,10 @@ internal sealed partial record TargetSource(string File, string? Version)
         if (!SystemName.IsPath(program) || target.Command is not [{ Words: [var before] }, ..])
         {
             throw new PlanException(
-                $"{File} has no versions: name the path of a program after the @, "
+                $"{File} has no versions: name an existing folder or the path of a program, "
                 + "or write {version:1.4} where the file names the version, 1.4 being the default");
         }
 
-        if (program.AsSpan().ContainsAny('{', '}'))
-            throw new PlanException($"the path {program} has a brace, which would begin a placeholder: rename it, or name a link to it");
         var argument = new Argument([new TextTemplate(program)], IsForEachOther: false);
         var isSameProgram = target.VersionCommand is [{ Words: [var first] }, ..] && first == before;
         return target with

@@ -40,25 +40,29 @@ internal static class TargetYaml
     /// <param name="inCode">The description given in C# code, whose ports, command and operations the file may then omit; otherwise
     /// null.</param>
     /// <param name="mayBeIncomplete">Whether it may lack what <c>target check</c> can find by experiment.</param>
+    /// <param name="checkout">The second checkout in which its paths lie; null for its own.</param>
     /// <exception cref="PlanException">The file is invalid. The message has the line and the problem.</exception>
-    public static TargetFile Parse(string yaml, string path, TargetFile? inCode = null, bool mayBeIncomplete = false)
+    public static TargetFile Parse(
+        string yaml, string path, TargetFile? inCode = null, bool mayBeIncomplete = false, Checkout? checkout = null)
     {
         var stream = YamlFile.Load(yaml, path);
-        var target = stream.Documents is [var document, ..]
-            ? TargetOf(new YamlFieldReader(path, "a target file", document.RootNode).Only(Known), path, document.RootNode, inCode)
+        var target = stream.Documents is [{ RootNode: var root }, ..]
+            ? TargetOf(new YamlFieldReader(path, "a target file", root).Only(Known), path, root, inCode, checkout)
             : throw new PlanException($"{path} is empty: `raft-torture target new` writes a template");
         return target.WhyIncomplete is { } why && !mayBeIncomplete ? throw new PlanException(why) : target;
     }
 
-    private static TargetFile TargetOf(YamlFieldReader fields, string path, YamlNode root, TargetFile? inCode)
+    private static TargetFile TargetOf(YamlFieldReader fields, string path, YamlNode root, TargetFile? inCode, Checkout? checkout)
     {
         var ports = inCode is null || fields.Has("ports") ? PortsOf(fields) : inCode.Ports;
         var steps = fields.Fields("after-start")?.Only("first", "each", "once", "restart", "save");
         var here = Path.GetDirectoryName(Path.GetFullPath(path))!;
+        here = checkout?.Locate(here) ?? here;
         var target = new TargetFile
         {
             Name = fields.Text("name") ?? Path.GetFileNameWithoutExtension(path),
             Here = here,
+            Checkout = checkout,
             Proto = GrpcCallParser.ParseProto(fields, here),
             Ports = ports,
             Peer = fields.Text("peer") ?? inCode?.Peer ?? "{ip}:{port.peer}",
@@ -67,7 +71,7 @@ internal static class TargetYaml
             Saved = OperationFormParser.Saved(steps?.Fields("save")),
             UsesSharedDirectory = fields.Has("config-files") || root.AllNodes.OfType<YamlScalarNode>().Any(text => Uses(text, "shared")),
             Image = fields.Text("image"),
-            Files = fields.Texts("files"),
+            Files = [.. fields.Texts("files").Select(file => checkout?.LocateWord(file) ?? file)],
             StartsInOrder = fields.Choice("start", "together", "in-order") == "in-order",
             HasEmptyInput = fields.Choice("stdin", "open", "empty") == "empty",
             IsDurable = fields.Boolean("durable") ?? true,

@@ -62,7 +62,8 @@ internal sealed class TemplateParser(YamlFieldReader fields, TargetFile target)
     private TextTemplate Word(YamlFieldReader where, string name, YamlNode word, string[] more)
     {
         _filled.Add(word);
-        return Template(where, name, where.TextOf(word, name), more);
+        var text = where.TextOf(word, name);
+        return Template(where, name, target.Checkout?.LocateWord(text) ?? text, more);
     }
 
     /// <summary>Rejects placeholders in fields that are used literally, such as a regular expression or an image name.</summary>
