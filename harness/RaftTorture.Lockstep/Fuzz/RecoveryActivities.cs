@@ -45,7 +45,7 @@ internal static class RecoveryActivities
             c.Checks.Waive(Waivers.DiskFaultMissed, "the write that waited for the restart of a node was not acknowledged");
         if (!write.IsOk || !run.IsDisturbed)
             return;
-        c.AddToTimeline($"{leader} has acknowledged the write of {key}.");
+        c.AddToTimeline($"{leader} resends what {node} has not confirmed, and then acknowledges the write of {key}.");
         FuzzFault.CutOff(run, leader);
 
         void Resend(Func<bool> until) => c.Drive(leader, followers, () => until() || !write.IsOpen);
