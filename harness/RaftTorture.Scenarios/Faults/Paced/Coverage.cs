@@ -9,6 +9,9 @@ public static class Coverage
     /// <summary>The reason for a situation that was not set up only because the time was up.</summary>
     internal const string NoTurn = "the run ended before its turn: increase --time-limit, or run more seeds with --test-count";
 
+    /// <summary>The reason for a situation whose faults a validation did not ask for.</summary>
+    internal const string NoSuchFault = "no real-time test had this kind of fault";
+
     internal static IEnumerable<string> SituationNames => Situations.All.Select(each => each.Name);
 
     /// <summary>A row for each situation that the run could have had; empty if it was not paced.</summary>
@@ -59,7 +62,7 @@ public static class Coverage
             if (!WorldCatalog.Has(asked.World, kind))
                 return row.WhyNot;
             if (!wanted.Contains(kind))
-                return "no real-time test had this kind of fault";
+                return NoSuchFault;
             return audience.Source == SystemSource.BuiltIn ? $"needs {kind.Word()} faults, which are not available here" : row.WhyNot;
         }
     }
