@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Scenarios.Plans;
@@ -73,6 +74,10 @@ public sealed record CaseResult(int Case, Validity Validity)
 
     /// <summary>The duration in real time.</summary>
     public double Seconds { get; init; }
+
+    /// <summary>How long a sweep had run when it reported its first failure; null for none, and for any other case.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? FirstFailureSeconds { get; init; }
 
     /// <summary>The number of operations that clients started.</summary>
     public long Operations { get; init; }

@@ -56,11 +56,16 @@ public sealed record SystemCount(
 
 /// <summary>The cost of finding the first violation, if the cases had run one after the other.</summary>
 /// <param name="Runs">The number of runs, including the invalid one.</param>
+/// <param name="Seconds">Their total duration. In a validation, the time from its start to the first failure.</param>
 public sealed record DetectionCost(int Runs, double Seconds)
 {
     internal static DetectionCost? Of(CaseResult[] played)
     {
         var first = Array.FindIndex(played, result => result.Validity == Validity.Invalid);
-        return first < 0 ? null : new DetectionCost(first + 1, played.Take(first + 1).Sum(result => result.Seconds));
+        if (first < 0)
+            return null;
+        var inValidation = played.Where(result => result.Validity == Validity.Invalid)
+            .Min(result => result.Ran?.StartSeconds + (result.FirstFailureSeconds ?? result.Seconds));
+        return new(first + 1, inValidation ?? played.Take(first + 1).Sum(result => result.Seconds));
     }
 }

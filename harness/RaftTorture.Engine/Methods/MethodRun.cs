@@ -196,6 +196,7 @@ public sealed class MethodRun
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
         var (sweep, watch) = (Sweep.For(template), Stopwatch.StartNew());
+        double? firstFailure = null;
         (sweep.Jobs, sweep.Case, sweep.Profile) = (_request.Jobs, Case, _request.Habits ?? new());
         (sweep.Changed, sweep.ClusterEnded, sweep.TestedProfile) = (Report, NoteFiles, _request.TestedProfile);
         if (_request.Baseline is { } older)
@@ -211,12 +212,13 @@ public sealed class MethodRun
         result = run.StartFailure is not null ? NoStart(run.Record.Verdict)
             : result with { Validity = ended.Validity, Signature = ended.Signature, Sentence = ended.Sentence, Warnings = [.. warnings] };
         result = result with { Seconds = watch.Elapsed.TotalSeconds, Trouble = run.StoreProblem, SystemVersion = ended.SystemVersion };
-        return new(result) { Habits = sweep.Profile.ForNextSweep() };
+        return new(result with { FirstFailureSeconds = firstFailure }) { Habits = sweep.Profile.ForNextSweep() };
 
         void Report(SweepCounts counts, CaseResult soFar)
         {
             string[] settled = [.. sweep.SettledIds];
-            Write(new(soFar with { Seconds = watch.Elapsed.TotalSeconds })
+            firstFailure ??= soFar.Tests.Any(test => test.Failure is not null) ? watch.Elapsed.TotalSeconds : null;
+            Write(new(soFar with { Seconds = watch.Elapsed.TotalSeconds, FirstFailureSeconds = firstFailure })
             {
                 Progress = counts.Brief ?? counts.Full,
                 SettledIds = settled,

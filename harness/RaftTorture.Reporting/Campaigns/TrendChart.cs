@@ -20,7 +20,7 @@ public static class TrendChart
             $"""
             <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {Width} {2 * Height}" font-family="system-ui, sans-serif" font-size="12" fill="#888">
             <title>{points[^1].Name}: {points.Count} campaigns from {points[0].At:yyyy-MM-dd} to {points[^1].At:yyyy-MM-dd}</title>
-            {Panel("time to detection, seconds of run time", points, names, system => system.DetectionSeconds, 0)}
+            {Panel("time to detection, seconds", points, names, system => system.DetectionSeconds, 0)}
             {Panel("throughput, operations per second", points, names, system => system.OperationsPerSecond, Height)}
             </svg>
 
