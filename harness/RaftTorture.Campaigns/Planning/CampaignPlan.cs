@@ -81,6 +81,10 @@ public sealed record CampaignPlan
     [JsonInclude]
     internal Baseline? Baseline { get; init; }
 
+    /// <summary>The ids of the saved reproducers that the checkout of the baseline lacks; null without such a checkout.</summary>
+    [JsonInclude]
+    internal IReadOnlyList<string>? AddedReproducers { get; init; }
+
     /// <summary>The commit of the system under test; null if it is not known.</summary>
     [JsonInclude]
     internal string? Commit { get; init; }

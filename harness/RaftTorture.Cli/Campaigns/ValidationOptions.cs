@@ -101,7 +101,10 @@ internal sealed class ValidationOptions
             subject.Baseline!.Images = watch.ImageIds;
         }
 
-        var saved = plan.IsRetest ? [] : ReproducerFiles.Read(ReproducerFiles.FolderOf(plan.Systems[0]), plan);
+        var folder = ReproducerFiles.FolderOf(plan.Systems[0]);
+        var saved = plan.IsRetest ? [] : ReproducerFiles.Read(folder, plan);
+        if (saved is not [] && validation.Baseline?.System?.Checkout is { } checkout)
+            plan = plan with { AddedReproducers = ReproducerFiles.FindAdded(folder, checkout.Locate(folder), plan) };
         using var images = run.World.HasContainers ? await ImageWatch.OpenAsync(run.Plan, run.System, CancellationToken.None) : null;
         subject.Images = images?.ImageIds ?? [];
         var surveying = Stopwatch.StartNew();

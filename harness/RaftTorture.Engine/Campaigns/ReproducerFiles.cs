@@ -20,7 +20,7 @@ public static class ReproducerFiles
     /// <exception cref="PlanException">A file is malformed. The message has its name and the line.</exception>
     public static IReadOnlyList<Reproducer> Read(string folder, CampaignPlan plan)
     {
-        var files = (Directory.Exists(folder) ? Directory.EnumerateFiles(folder) : []).Where(IsReproducer).Take(MaxFiles + 1).ToList();
+        var files = FilesIn(folder).Take(MaxFiles + 1).ToList();
         if (files.Count > MaxFiles)
             throw new PlanException($"{folder} has more than {MaxFiles:N0} reproducers: remove some");
         var read = files.Order(StringComparer.Ordinal)
@@ -29,10 +29,12 @@ public static class ReproducerFiles
         if (read.GroupBy(each => each.Finding.Id).FirstOrDefault(same => same.Count() > 1) is { } twice)
             throw new PlanException($"{string.Join(" and ", twice.Select(each => each.File))} have the same id: give each its own");
         return read.ConvertAll(each => each.Finding);
-
-        // Editors and macOS leave hidden files with the same ending.
-        static bool IsReproducer(string file) => HasEnding(file) && !Path.GetFileName(file).StartsWith('.');
     }
+
+    /// <summary>Returns the ids of the reproducers whose files an older folder lacks.</summary>
+    /// <inheritdoc cref="Read" path="/exception"/>
+    public static IReadOnlyList<string> FindAdded(string folder, string older, CampaignPlan plan) =>
+        [.. FilesIn(folder).Where(file => !File.Exists(Path.Combine(older, Path.GetFileName(file)))).Select(e => ReadFile(e, plan).Id)];
 
     public static bool HasEnding(string file) => Path.GetExtension(file).ToLowerInvariant() is ".yaml" or ".yml";
 
@@ -56,4 +58,8 @@ public static class ReproducerFiles
         AtomicFile.Write(path, ReproducerYaml.Write(finding));
         return path;
     }
+
+    /// <summary>Leaves out hidden files, which editors and macOS create with the same ending.</summary>
+    private static IEnumerable<string> FilesIn(string folder) => !Directory.Exists(folder) ? []
+        : Directory.EnumerateFiles(folder).Where(file => HasEnding(file) && !Path.GetFileName(file).StartsWith('.'));
 }
