@@ -292,7 +292,7 @@ public class ValidationTests : ValidationFixture
         Assert.That(
             outcome.Gaps.Where(gap => gap.Names.Count > 0).Select(gap => $"{gap.Title}: {string.Join(' ', gap.Names)}"),
             Is.EqualTo([
-                "Run as root: durable-entry", "Add 'transfer' under 'operator' in the target file: transfer/equal transfer/behind",
+                "Run as root: durable-entry", $"{Prerequisite.Transfer.Explain(Campaign.Audience).Advice}: transfer/equal transfer/behind",
                 "needs more: old-reply",
             ]));
 

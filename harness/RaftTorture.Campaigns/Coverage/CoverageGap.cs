@@ -23,7 +23,7 @@ internal sealed record CoverageGap(NotTested Why, string Gain, IReadOnlyList<str
         var byReason = Subjects(validation).ToLookup(each => untested.Why(each.Method, each.Name));
 
         // These reasons come first, because they have an order, and concern more than their rules and activities.
-        var known = untested.Missing.Select(each => (Why: each.Explain(audience), Also: each.AlsoEnables))
+        var known = untested.Missing.Select(each => (Why: each.Explain(audience, validation.Expected), Also: each.AlsoEnables))
             .Append((Why: untested.Late, Also: AlsoLate(validation)));
         var others = byReason.Select(same => same.Key).OfType<NotTested>().Select(why => (Why: why, Also: (string?)null));
         var gaps =
@@ -43,11 +43,12 @@ internal sealed record CoverageGap(NotTested Why, string Gain, IReadOnlyList<str
     public static string Describe(IReadOnlyList<(Method Method, string Name)> subjects, string? also = null)
     {
         var parts = subjects.Count <= MaxNames ? subjects.Select(each => each.Name)
-            : subjects.CountBy(each => each.Method == Method.Operations ? Method.Run : each.Method).Select(each => each.Key switch
+            : subjects.CountBy(each => each.Method).Select(each => each.Key switch
             {
                 Method.Rules => Count(each.Value, "rule"),
                 Method.Fuzz => Count(each.Value, "activity", "activities"),
-                _ => Count(each.Value, "real-time test"),
+                Method.Operations => Count(each.Value, "operation test"),
+                _ => Count(each.Value, "real-time situation"),
             });
         var all = parts.Append(also).OfType<string>().ToArray();
         return all is [.. [_, ..] first, var last] ? $"{string.Join(", ", first)} and {last}" : string.Concat(all);

@@ -42,11 +42,12 @@ internal sealed record Prerequisite(string Id, string Reason, Func<Audience, str
             AlsoEnables = "whether each node applies all entries",
             Rules = rule => rule.Prerequisites.HasFlag(RulePrerequisites.Applied),
         },
-        Members = Command("members", "membership changes", "'voters' under 'leader', then 'remove' and 'add'", Commands.Remove, kind: null),
-        Snapshot = Command("snapshot", "snapshots", "'snapshot' under 'leader', then 'snapshot'", Commands.Snapshot, FaultKind.Snapshot),
+        Members = Command("members", "membership changes", "'remove' and 'add'", Commands.Remove, kind: null),
+        Snapshot = Command("snapshot", "snapshots", "'snapshot'", Commands.Snapshot, FaultKind.Snapshot) with { Gap = "take-snapshot" },
         Transfer = Command("transfer", "leadership transfers", "'transfer'", Commands.Transfer, FaultKind.Transfer),
         Threshold = new("threshold", "no follower was seen to install a snapshot", AdviceOnSnapshots)
         {
+            Gap = "install-snapshot",
             Rules = rule => rule.NeedsSnapshots,
             Activities = activity => activity.NeedsSnapshots,
         },
@@ -81,6 +82,9 @@ internal sealed record Prerequisite(string Id, string Reason, Func<Audience, str
     /// <summary>What it enables besides rules, activities and situations; null for nothing.</summary>
     public string? AlsoEnables { get; private init; }
 
+    /// <summary>The name under <c>expected.gaps</c> that says that the system has no such feature; null for none.</summary>
+    private string? Gap { get; init; }
+
     private Func<Rule, bool> Rules { get; init; } = _ => false;
 
     private Func<Activity, bool> Activities { get; init; } = _ => false;
@@ -96,7 +100,16 @@ internal sealed record Prerequisite(string Id, string Reason, Func<Audience, str
         _ => false,
     };
 
-    public NotTested Explain(Audience audience) => new(GapKind.Prerequisite, Reason, Advice(audience));
+    /// <summary>Gives no advice if the target file lists the gap, and otherwise offers that as the second choice.</summary>
+    public NotTested Explain(Audience audience, Expectations? expected = null)
+    {
+        if (Gap is not null && expected?.Gaps.ContainsKey(Gap) is true)
+            return new(GapKind.Optional, $"{Reason}, as the gap '{Gap}' expects");
+        var advice = Advice(audience);
+        var hasChoice = advice is not null && Gap is not null && audience.Source == SystemSource.TargetFile;
+        var otherwise = $"if the system cannot do that, list '{Gap}' under 'expected.gaps'";
+        return new(GapKind.Prerequisite, Reason, hasChoice ? $"{advice} ({otherwise})" : advice);
+    }
 
     /// <param name="inCode">The advice for a unit test; null if that needs a target file too.</param>
     private static Func<Audience, string?> Field(string change, string? inCode = null) =>
@@ -118,10 +131,12 @@ internal sealed record Prerequisite(string Id, string Reason, Func<Audience, str
         Situations = situation => Needs(situation, FaultKind.Power) || Needs(situation, FaultKind.Disk),
     };
 
+    /// <summary>Advises only the command. If that needs a status field which the file lacks, the file's parser says so.</summary>
     /// <param name="kind">The fault family that needs the command; null if real-time tests do not use it by default.</param>
     private static Prerequisite Command(string id, string purpose, string fields, string command, FaultKind? kind) =>
         new(id, $"no command for {purpose} is known", Field($"Add {fields} under 'operator'"))
         {
+            Gap = id,
             Activities = activity => activity.Command == command,
             Situations = situation => Needs(situation, kind),
         };

@@ -1,6 +1,8 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
 
@@ -43,7 +45,9 @@ internal sealed class Untested(ValidationSummary validation)
         if (item.Obstacle is { } blocker)
             return new(GapKind.Blocker, item.IsSkipped ? blocker : $"most likely because {blocker}");
         if (Missing.FirstOrDefault(each => each.IsNeededBy(method, name)) is { } prerequisite)
-            return prerequisite.Explain(validation.Plan.Audience);
+            return prerequisite.Explain(validation.Plan.Audience, validation.Expected);
+        if (item.Why == Coverage.NoSuchFault)
+            return new(GapKind.Optional, item.Why, AdviceOnFaults());
         if (ValidationCoverage.IsLate(item))
             return Late;
         return new(item.IsSkipped ? GapKind.Optional : GapKind.NoResult, item.Why);
@@ -61,6 +65,16 @@ internal sealed class Untested(ValidationSummary validation)
     }
 
     private static IEnumerable<string> LacksOf(CaseResult result) => result.Lacks.Concat(result.Forecast?.Lacks ?? []);
+
+    /// <summary>Names the fault families of the situations that a validation leaves to <c>run</c>.</summary>
+    private string AdviceOnFaults()
+    {
+        var names = _coverage.Situations.Select(each => each.Name).Where(name => StatusOfSituation(name)!.Why == Coverage.NoSuchFault);
+        var kinds = Situations.All.IntersectBy(names, each => each.Name).SelectMany(each => each.Needs, (_, any) => any[0].Word());
+        var nemesis = string.Join(',', kinds.Distinct().Prepend(PlanDefaults.Paced));
+        return validation.Plan.Audience.Source == SystemSource.Code ? $"Set Plan.Nemesis to {nemesis} in a single run"
+            : $"Use `raft-torture run` with --nemesis {nemesis}";
+    }
 
     /// <summary>Joins what the real-time tests say about a situation. The test that got furthest with it gives the reason.</summary>
     private SubjectStatus? StatusOfSituation(string name)
