@@ -57,7 +57,7 @@ public sealed record Forecast
             let needed = missing.FindAll(each => each.IsNeededBy(subject.Method, subject.Name))
             where needed.Count == 1
             group subject by needed[0] into gain
-            let advice = gain.Key.Advice(plan.Audience)
+            let advice = gain.Key.Explain(plan.Audience, plan.Expected).Advice
             where advice is not null
             orderby gain.Count() descending
             select ((string, (Method, string)[])?)(advice, gain.ToArray());
