@@ -10,7 +10,7 @@ using static Microsoft.Playwright.Assertions;
 namespace RaftTorture.Campaigns.Tests;
 
 /// <summary>Reads the picture of a validation in a browser, by keyboard alone.</summary>
-[TestFixture(1300), TestFixture(400), FullTier]
+[TestFixture(1300), TestFixture(360), FullTier]
 public class CoverageInBrowserTests(int width) : ValidationFixture
 {
     private const string Partly = "catch-up/far-behind", Complete = "transfer/equal", Skipped = "members/join";
@@ -47,7 +47,7 @@ public class CoverageInBrowserTests(int width) : ValidationFixture
             ($"{Partly}, message-loss:", "untested", "test-catch-up-far-behind-message-loss", "not triggered"),
             ($"{Hit.Name}:", "failed", "finding-lost", "message 1"),
             ($"{Hit.Name}, message-loss:", "failed", "finding-lost", "message 1"),
-            ($"{Hit.Name}, crash:", "failed", "test-catch-up-behind-crash", "failed"),
+            ($"{Hit.Name}, crash:", "failed", "finding-lost", "message 1"),
         ];
         var open = await _browser.OpenAsync(await SecondNightAsync(), width);
 
@@ -114,6 +114,7 @@ public class CoverageInBrowserTests(int width) : ValidationFixture
                 ("compaction 1", ClassState.Open), ("half-delivered 1", ClassState.NotTriggered)),
             Covering(Hit.Name, ("crash 1", ClassState.Covered)) with { Validity = Validity.Invalid, FailedFaults = ["crash"] },
             Untested(Skipped, "no member can join"),
+            Covering("transfer/behind", ("crash 1", ClassState.Covered)) with { FailedFaults = [.. FuzzFault.Classes] }, // All rows.
         ];
         activities = [.. activities.UnionBy(Activity.All.Select(each => Untested(each.Id, "not possible")), each => each.Name)];
         var outcome = await PlayAsync(

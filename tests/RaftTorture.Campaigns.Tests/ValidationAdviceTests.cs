@@ -152,7 +152,7 @@ public class ValidationAdviceTests : ValidationFixture
     {
         var outcome = await PlayAsync(Lacking);
 
-        var section = TerminalOf(outcome).Split("\nNot tested\n")[1];
+        var section = TerminalOf(outcome).Split("\nNot tested\n")[1].Split($"\n{Terms.Heading}\n")[0];
         var more = int.Parse(Regex.Match(section, @"has (\d+) more").Groups[1].Value);
         Assert.That(Regex.Count(section, "(?m)^  - ") - 1 + more, Is.EqualTo(outcome.Gaps.Count));
     }
@@ -166,6 +166,61 @@ public class ValidationAdviceTests : ValidationFixture
 
         Assert.That(outcome.Situations.Single().WhyNot, Is.EqualTo("no leader"));
         Assert.That(outcome.Gaps.Single(gap => gap.Names.Contains("blackout")).Why.Reason, Is.EqualTo("no leader"));
+    }
+
+    [TestCase("members", false)]
+    [TestCase("transfer", true)]
+    public async Task A_listed_gap_ends_the_advice_to_add_its_command(string gap, bool isAdvised)
+    {
+        Campaign = Campaign with { Expected = Expectations.None with { Gaps = new Dictionary<string, string> { [gap] = "none" } } };
+        var join = new SubjectStatus("members/join", Validity.Unknown, "no command") { IsSkipped = true };
+        var forecast = new Forecast { Lacks = [Prerequisite.Members.Id], Untestable = [join.Name] };
+
+        var outcome = await PlayAsync(each => each.Method == Method.Fuzz ? Tested(each, Hit, join) with { Forecast = forecast } : null);
+
+        var advice = outcome.Gaps.Single(each => each.Names.Contains(join.Name)).Why.Advice;
+        Assert.That((advice is not null, forecast.BestChange(Campaign) is not null), Is.EqualTo((isAdvised, isAdvised)));
+        Assert.That(advice ?? "", Does.Not.Contain("voters"));
+    }
+
+    [Test]
+    public void Advice_offers_only_gaps_that_exist() => Assert.That(
+        Prerequisite.All.Select(each => Regex.Match($"{each.Explain(Campaign.Audience)}", "list '(.*?)'").Groups[1].Value).Except([""]),
+        Is.SubsetOf(Obligations.GapNames).And.Exactly(4).Items);
+
+    [Test]
+    public async Task A_situation_whose_fault_no_test_had_names_a_nemesis_that_has_it()
+    {
+        SituationCoverage[] rows = [new("membership", 0, 0, [], Coverage.NoSuchFault)];
+
+        var outcome = await PlayAsync(each => each.Method == Method.Run ? ScriptedPlayer.Valid(each) with { Coverage = rows } : null);
+
+        Assert.That(outcome.Gaps.Single(gap => gap.Names.Contains("membership")).Why.Advice, Does.EndWith(" paced,membership"));
+    }
+
+    [Test]
+    public async Task The_passed_tests_of_the_methods_add_up_to_those_of_the_summary()
+    {
+        var outcome = await PlayAsync(Lacking);
+
+        var counts = ValidationText.Tested(outcome.Coverage).Select(each => int.Parse(each.Text.Split(' ')[0])).ToList();
+        Assert.That(counts, Has.Count.EqualTo(3).And.All.Positive);
+        Assert.That(outcome.Summary, Does.Contain($" {counts.Sum()} tests"));
+    }
+
+    [TestCase(false, "lockstep, activity")]
+    [TestCase(true, "lockstep, activity, episode, disk 4, digest")]
+    public async Task A_result_explains_the_terms_that_it_uses(bool hasMore, string words)
+    {
+        var seen = Seen("lost") with { Where = $"{Hit.Name}: power-cut at disk 4" };
+
+        var outcome = await PlayAsync(each => hasMore && each.Method == Method.Fuzz
+            ? Found(each, seen) with { Subjects = [Hit], Lacks = ["digest"] }
+            : null);
+
+        var terms = Terms.UsedIn(new(outcome, new())).ToList();
+        Assert.That(string.Join(", ", terms.Select(term => term.Word)), Is.EqualTo(words));
+        Assert.That(new[] { TerminalOf(outcome), FileOf(outcome, "report.html") }, Has.All.Contain(terms[0].Meaning));
     }
 
     private static CaseResult? Lacking(CampaignCase each) => each.Method switch

@@ -83,7 +83,8 @@ public class ServeTests
     [Test]
     public async Task The_history_of_each_finding_is_shown() => Assert.That(
         await _http.GetStringAsync("/"),
-        Does.Match(@">back</span><td>&lt;script&gt;<small>raft</small>\s*<td>2025-12-01 to 2025-12-31\s*<small>in 3 campaigns"));
+        Does.Match(@">back</span>\s*<td><a href=""[^""]*/report.html#finding-&lt;script&gt;"">&lt;script&gt;</a>\s*<small>raft</small>"
+            + @"\s*<td>2025-12-01 to 2025-12-31\s*<small>in 3 campaigns"));
 
     [Test]
     public async Task A_campaign_without_a_report_gets_one_from_its_journal_and_markdown_is_not_shown()

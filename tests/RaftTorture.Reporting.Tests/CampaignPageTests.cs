@@ -138,6 +138,14 @@ public partial class CampaignPageTests
     }
 
     [Test]
+    public void Each_link_of_the_trend_to_a_finding_has_its_target()
+    {
+        var page = FourthNight();
+
+        Assert.That(Texts(page, "href=\"#(finding-.*?)\""), Has.Exactly(3).Items.And.SubsetOf(Texts(page, "id=\"(.*?)\"")));
+    }
+
+    [Test]
     public void A_campaign_that_is_not_complete_is_not_valid()
     {
         Assert.That(CampaignPage.Render(Night([]), new()), Does.Contain("class=\"verdict valid\"").And.Not.Contain("id=\"findings\""));

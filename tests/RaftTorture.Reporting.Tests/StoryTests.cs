@@ -54,6 +54,17 @@ public class StoryTests
     }
 
     [Test]
+    public void Equal_reads_of_a_node_are_counted_unless_another_result_came_between()
+    {
+        var reads = new[] { "n1 absent", "n2 7", "n1 absent", "n1 7", "n1 absent" }.Select(read => read.Split(' '))
+            .Select(read => At(new(MoveKind.Answer, read[0]) { Operation = "read", Key = "x", Result = read[1] }, 1.5));
+
+        var timeline = Story.Sentences(Trial([At(new(MoveKind.Audit), 1.2), .. reads]));
+
+        Assert.That(timeline[^2], Does.EndWith(": absent from n1 (2 times), 7 from n2, 7 from n1, absent from n1."));
+    }
+
+    [Test]
     public void The_diagram_opens_at_the_first_fault() => Assert.That(
         HtmlReport.Render(Trial(Say("Calm.", 1), Say("Fault.", 1) with { IsDecisive = true }, Say("More.", 1) with { IsDecisive = true })),
         Does.Contain("""<li id="decisive"><p><b>2</b> Fault."""));

@@ -52,6 +52,10 @@ public sealed record FindingLife(
     /// <inheritdoc cref="GoodCommit"/>
     public DateTimeOffset? GoodAt { get; init; }
 
+    /// <summary>When it last came back after it was gone; null if it never has.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? BackAt { get; init; }
+
     /// <summary>The reason of an entry under <c>expected</c> that was written for an earlier bug with this id; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? LapsedEntry { get; init; }
@@ -82,6 +86,7 @@ public sealed record FindingLife(
             Reproducer = test,
             Needed = test?.PassesToClear ?? 1,
             FailsOnBuild = true,
+            BackAt = stage == FindingTrend.Back ? night.At : before?.BackAt,
 
             // A campaign since it appeared may have passed its test without hitting it, so that one does not count.
             GoodCommit = stage == FindingTrend.Ongoing ? before!.GoodCommit : good?.Commit,

@@ -100,9 +100,11 @@ public sealed record Trend
     }
 
     /// <summary>Adds a campaign, unless the trend has it already. An incomplete one adds its findings, but none of its passes.</summary>
-    public Trend After(CampaignSummary outcome, DateTimeOffset now)
+    /// <param name="folder">Its <see cref="TrendPoint.Folder"/>.</param>
+    /// <param name="job">Its <see cref="TrendPoint.Job"/>.</param>
+    public Trend After(CampaignSummary outcome, DateTimeOffset now, string? folder = null, string? job = null)
     {
-        var night = TrendPoint.Of(outcome, now);
+        var night = TrendPoint.Of(outcome, now) with { Folder = folder, Job = job };
         var begun = Nights.FindLast(night.IsOfSameCampaignAs);
         if (begun is { IsIncomplete: false })
             return this;
@@ -164,7 +166,7 @@ public sealed record Trend
     {
         var nights = Nights.Add(night);
         if (nights.Count - DetailedNights - 1 is >= 0 and var old)
-            nights = nights.SetItem(old, nights[old] with { Findings = null, Passed = null, PassedTests = null });
+            nights = nights.SetItem(old, nights[old] with { Findings = null, Passed = null, PassedTests = null, Folder = null, Job = null });
         return this with
         {
             Nights = nights.RemoveRange(0, Math.Max(0, nights.Count - MaxNights)),

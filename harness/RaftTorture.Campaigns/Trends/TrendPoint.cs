@@ -39,8 +39,14 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
     /// <summary>How many of those some validation had covered by then.</summary>
     public int CoveredClasses { get; init; }
 
-    /// <summary>When it ended, to the minute.</summary>
-    internal string Time => $"{At.UtcDateTime:yyyy-MM-dd HH:mm} UTC";
+    /// <summary>The name of its directory; null if its report is not beside that of the latest campaign.</summary>
+    public string? Folder { get; init; }
+
+    /// <summary>The address of the CI job that ran it; null for none.</summary>
+    public string? Job { get; init; }
+
+    /// <summary>When it began, as in the name of its directory. Lines of earlier versions have only its end.</summary>
+    internal string Time => $"{(Began is [_, ..] ? Began.Min() : At).UtcDateTime:yyyy-MM-dd HH:mm} UTC";
 
     public static TrendPoint Of(CampaignSummary outcome, DateTimeOffset now)
     {
@@ -81,7 +87,7 @@ public sealed record CampaignFinding(string System, string Signature);
 
 /// <summary>The figures of a system in one campaign.</summary>
 /// <param name="OperationsPerSecond">Operations that clients started, for each second of the runs.</param>
-/// <param name="DetectionSeconds">Total duration of the runs until the first finding; null if there was none.</param>
+/// <param name="DetectionSeconds">The <see cref="DetectionCost.Seconds"/> of the first finding; null if there was none.</param>
 public sealed record SystemTrendPoint(string Name, int Runs, double OperationsPerSecond, double? DetectionSeconds)
 {
     /// <summary>Total duration of the runs.</summary>

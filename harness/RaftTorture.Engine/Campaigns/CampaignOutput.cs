@@ -34,7 +34,8 @@ public static class CampaignOutput
         var validation = outcome as ValidationSummary;
         var hasTested = validation is null ? outcome.IsComplete
             : outcome.Findings is not [] || (validation.Coverage.FailedCheck is null && outcome.Cases is not []);
-        var history = trend is not null && hasTested ? UpTo(outcome, TrendFile.Add(trend, outcome, warn), directory) : new();
+        var history = trend is null || !hasTested ? new()
+            : UpTo(outcome, TrendFile.Add(trend, outcome, warn, NameOf(directory)), directory);
         if (trend is not null && !hasTested && outcome.IsComplete)
             FileErrors.Try(() => TrendFile.UpdateBadge(trend, outcome.Validity), warn);
         var files = CampaignFiles.Of(outcome, history, test => TryLoad(Path.Combine(directory, test)), commands).ToList();
@@ -56,11 +57,15 @@ public static class CampaignOutput
         var count = 1 + trend.Nights.FindLastIndex(TrendPoint.Of(outcome, now: default).IsOfSameCampaignAs);
         if (count == 0)
             return new();
-        var upTo = new Trend { Nights = trend.Nights.GetRange(0, count) };
+        var upTo = new Trend { Nights = trend.Nights.GetRange(0, count).ConvertAll(e => HasReport(e) ? e : e with { Folder = null }) };
         if (trend.Nights.Skip(count).All(later => later.Name != outcome.Plan.Name))
             return upTo with { Findings = trend.LivesOf(outcome.Plan.Name) };
         var stored = Path.Combine(directory, FindingLives.FileName);
         return File.Exists(stored) ? upTo with { Findings = FindingLives.Parse(File.ReadAllText(stored)) } : upTo;
+
+        // A directory with the name of this one was replaced by it, or is in another place.
+        bool HasReport(TrendPoint night) => night.Folder is { } name && name != NameOf(directory)
+            && File.Exists(Path.Combine(directory, "..", name, CampaignPage.FileName));
     }
 
     /// <summary>Writes the reproducer and the Markdown of each finding. The commands in the report need these files.</summary>
@@ -88,4 +93,6 @@ public static class CampaignOutput
             return null;
         }
     }
+
+    private static string NameOf(string directory) => new DirectoryInfo(directory).Name;
 }

@@ -79,7 +79,8 @@ public static class TrendFile
     /// <summary>Adds a campaign, unless the file has it already: a finished campaign may be run again.</summary>
     /// <param name="warn">Receives the reason if a file cannot be written. The trend is then as it was.</param>
     /// <returns>The new trend; an empty one if it could not be stored.</returns>
-    public static Trend Add(string path, CampaignSummary outcome, Action<string> warn)
+    /// <param name="folder">The name of the campaign's directory, to which later reports link.</param>
+    public static Trend Add(string path, CampaignSummary outcome, Action<string> warn, string? folder = null)
     {
         var trend = new Trend();
         try
@@ -87,7 +88,7 @@ public static class TrendFile
             var file = OutputFile.Resolve(path);
             file.Directory!.Create();
             using (Lock(file))
-                trend = Write(file, Read(path, outcome.Plan).After(outcome, DateTimeOffset.UtcNow));
+                trend = Write(file, Read(path, outcome.Plan).After(outcome, DateTimeOffset.UtcNow, folder, FindJob()));
             var latest = trend.Nights[^1];
             OutputFile.Chart.Write(ChartOf(path), TrendChart.Render(trend.Nights));
             OutputFile.Chart.Write(BadgeOf(path), FindingLives.Badge(trend.LivesOf(latest.Name), latest.Validity));
@@ -119,6 +120,14 @@ public static class TrendFile
         else
             Replace(file, lines);
         return trend;
+    }
+
+    /// <summary>The page of this run of a GitHub workflow, which has its summary and its artifact; null elsewhere.</summary>
+    private static string? FindJob()
+    {
+        string[] names = ["GITHUB_SERVER_URL", "GITHUB_REPOSITORY", "GITHUB_RUN_ID"];
+        var values = Array.ConvertAll(names, Environment.GetEnvironmentVariable);
+        return values is [{ } server, { } repository, { } run] ? $"{server}/{repository}/actions/runs/{run}" : null;
     }
 
     private static void Replace(FileInfo file, IEnumerable<string> text) => AtomicFile.Write(file.FullName, text, draft =>

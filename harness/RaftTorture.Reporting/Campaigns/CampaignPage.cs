@@ -28,7 +28,7 @@ public static class CampaignPage
             $"{VerdictWords.Symbol(outcome.Validity)} {outcome.Plan.Name} · campaign",
             links.Skip(findings == Html.Empty ? 1 : 0),
             PageTemplate.OverviewFiles,
-            Html.Of($"<main>{header}{findings}{TestedSection.Render(outcome)}{TrendSection.Render(trend.Nights, lives)}</main>"));
+            Html.Of($"<main>{header}{findings}{TestedSection.Render(outcome)}{TrendSection.Render(trend.Nights, lives, outcome)}</main>"));
     }
 
     /// <summary>A link to the report of a run, or to its results if there are no reports; only the text if it has no files.</summary>

@@ -46,13 +46,19 @@ internal sealed class CoverageCells(ValidationNews news)
         foreach (var fault in FuzzFault.Classes)
         {
             var classes = counted.GetValueOrDefault(fault);
-            if (shown.Contains(fault) || activity.FailedFaults?.Contains(fault) is true)
+            if (shown.Contains(fault))
             {
                 yield return new(activity.Name, fault, CellState.Failed, "a test with such a fault failed")
                 {
                     Findings = [.. shown[fault].Select(each => each.Finding).DistinctBy(finding => finding.Id)],
                     Failures = [.. shown[fault].Select(each => each.Seen)],
                 };
+            }
+            else if (activity.FailedFaults?.Contains(fault) is true)
+            {
+                // Shrinking has removed this fault from the failed test, so only the activity leads to the finding.
+                var why = "a test with such a fault failed, but its finding is shown by a test without one";
+                yield return Whole(activity, Method.Fuzz) with { Fault = fault, State = CellState.Failed, Why = why, Classes = null };
             }
             else if (classes is not null)
             {

@@ -83,7 +83,7 @@ internal sealed class CoveragePicture(ValidationNews news)
         var faults = FuzzFault.Classes.Where(cells.Contains).Prepend<string?>(null);
         return Html.Of(
             $"""
-            <table aria-label="Kinds of faults by activities" style="--columns: {columns.Count}">
+            <table aria-label="Kinds of faults by activities" style="--columns: {columns.Count}; --rows: {faults.Count()}">
             <thead><tr><td></td>{columns.Select(column => Html.Of($"<th scope=\"col\"><span>{column.Name}</span></th>"))}</tr></thead>
             <tbody>{faults.Select(Line)}</tbody>
             </table>

@@ -30,6 +30,9 @@ public static class FindingLives
         /// <summary>The signature, or a description if the signature is only the name of a checker.</summary>
         internal string What => InWords(life.Signature);
 
+        /// <summary>The title that it had when it was last seen; its signature in words if it had none.</summary>
+        internal string Title => EntryText.Title(life.Reproducer?.Title ?? TitleOf(life.Signature));
+
         /// <summary>The stage as a word, such as <c>new</c>.</summary>
         internal string Status => life.Stage == FindingTrend.NotTried ? "not tried" : $"{life.Stage}".ToLowerInvariant();
 

@@ -44,7 +44,8 @@ internal static class FindingsSection
     {
         var status = life is null ? Html.Empty : Status(life.Status);
         var heading = WithRemark(FindingLives.TitleOf(id), system);
-        return Html.Of($"<article class=\"finding\">\n<h3>{status} {heading}</h3>\n{Stack(parts)}</article>");
+        var anchor = ValidationPage.AnchorOf(id);
+        return Html.Of($"<article class=\"finding\" id=\"{anchor}\">\n<h3>{status} {heading}</h3>\n{Stack(parts)}</article>");
     }
 
     /// <summary>Without the signature, which the heading has.</summary>

@@ -38,15 +38,34 @@ public sealed class ValidationNews(ValidationSummary outcome, Trend trend, Comma
         }
     }
 
+    /// <summary>Whether it checks one change, as for a pull request. What the baseline has too is no news then.</summary>
+    internal bool IsGate => outcome.Plan is { IsQuick: true, Baseline: not null };
+
+    /// <summary>The validation before this one, and its verdict in words; null for none.</summary>
+    internal (TrendPoint Night, string Sentence)? Last
+    {
+        get
+        {
+            var night = Nights.SkipLast(1).LastOrDefault(each => each.Name == outcome.Plan.Name && !each.IsRetest);
+            if (outcome.IsRetest || IsGate || night is not { Validity: { } verdict })
+                return null;
+            var commit = night.Commit is null ? "" : $" at {Short(night.Commit)}";
+            return (night, $"The validation of {night.Time}{commit} was {VerdictWords.Word(verdict)}.");
+        }
+    }
+
     /// <summary>One line for each reason why the verdict is unknown, and for each bug that is new, fixed or still open.</summary>
     internal IReadOnlyList<Change> Changes => field ??= outcome.IsRetest ? [] : WithinLimit([
-        .. Entries(entry => !entry[0].IsAccepted), .. Reasons(), .. Fixed(), .. Entries(entry => entry[0].IsAccepted),
+        .. Entries(entry => !entry[0].IsAccepted), .. Reasons(), .. Fixed(), .. Entries(entry => entry[0].IsAccepted), .. NotSeen(),
     ]);
 
     /// <summary>Says what its status means, if the validation has a baseline.</summary>
-    internal string? BaselineNote => outcome.Plan.Baseline is { } baseline && outcome.Findings.Any(each => each.IsAccepted)
+    internal string? BaselineNote => !IsGate && outcome.Plan.Baseline is { } baseline && outcome.Findings.Any(each => each.IsAccepted)
         ? $"An open bug is one that the baseline {baseline.Version} has too. It can hide a regression in the same test."
         : null;
+
+    /// <summary>Whether the summary shows an entry. That of a gate has only those that decide its verdict.</summary>
+    internal bool IsInSummary(IReadOnlyList<Finding> entry) => !IsGate || entry[0].IsBlamed || entry[0].IsUndecided;
 
     /// <summary>
     /// The status of an entry, such as <c>new</c> or <c>open bug</c>. It is new only if none of its ids was there before.
@@ -54,6 +73,7 @@ public sealed class ValidationNews(ValidationSummary outcome, Trend trend, Comma
     internal string StatusOf(IReadOnlyList<Finding> entry) => (entry[0], entry.Select(LifeOf).Max(life => life?.Stage)) switch
     {
         ({ Expected: not null }, _) => "expected",
+        ({ IsAccepted: true }, FindingTrend.New or FindingTrend.Back) when Last is not null => "new open bug",
         ({ IsAccepted: true }, _) => "open bug",
         ({ IsBlamed: false }, _) => "unconfirmed",
         ({ Baseline: not null }, FindingTrend.Ongoing or null) => "regression",
@@ -124,6 +144,9 @@ public sealed class ValidationNews(ValidationSummary outcome, Trend trend, Comma
         return [.. all.Where(shown.Contains), .. shown.Count < all.Count ? [new("more", string.Join(", ", rest))] : Array.Empty<Change>()];
     }
 
+    private static string? OpenSince(IEnumerable<FindingLife> lives) =>
+        lives.Min(life => (DateTimeOffset?)(life.BackAt ?? life.FirstSeen)) is { } first ? $"open since {first:yyyy-MM-dd}" : null;
+
     private FindingLife? LifeOf(Finding finding) => Lives.FirstOrDefault(life => life.IsOf(finding));
 
     private string ReproducerOf(Finding finding) => Path.Combine(commands!.Directory, CampaignFiles.PathOf(outcome.ReproducerOf(finding)));
@@ -136,18 +159,35 @@ public sealed class ValidationNews(ValidationSummary outcome, Trend trend, Comma
     }
 
     private IEnumerable<Change> Entries(Func<IReadOnlyList<Finding>, bool> which) =>
-        from entry in outcome.Entries.Where(which)
+        from entry in outcome.Entries.Where(which).Where(IsInSummary)
         let good = entry[0].IsBlamed ? LifeOf(entry[0])?.GoodCommit : null
-        let since = good is not null && good != outcome.Plan.Commit ? $"since {Short(good)}" : null
-        select Change.About(StatusOf(entry), entry[0].Id, entry[0].Title, since);
+        let passed = good is not null && good != outcome.Plan.Commit ? $"last passed at {Short(good)}" : null
+        let earlier = entry.Select(LifeOf).OfType<FindingLife>().Where(life => life.Stage == FindingTrend.Ongoing)
+        select Change.About(StatusOf(entry), entry[0].Id, entry[0].Title, OpenSince(earlier), passed);
 
-    /// <summary>A finding whose replays never failed cannot be seen to be fixed, however many pass.</summary>
-    private IEnumerable<Change> Fixed() =>
+    /// <summary>The findings that the trend had, and for a gate those whose reproducer comes with the change.</summary>
+    /// <remarks>A finding whose replays never failed cannot be seen to be fixed, however many pass.</remarks>
+    private IEnumerable<Change> Fixed()
+    {
+        var gone =
+            from life in Lives
+            where life is { IsNews: true, Stage: FindingTrend.Gone }
+            join known in outcome.Known on life.Signature equals known.Id
+            where !known.NeverReproduced
+            select Change.About("fixed", known.Id, known.Title ?? life.What, life.ReplayWords);
+        var added =
+            from known in outcome.Known
+            where IsGate && outcome.Plan.AddedReproducers?.Contains(known.Id) is true
+            where outcome.SeenAs(known) is null && outcome.IsFixed(known)
+            select Change.About("fixed", known.Id, known.Title ?? known.Id, "its new reproducer passes");
+        return gone.UnionBy(added, change => change.Id);
+    }
+
+    /// <summary>The open findings that this validation has neither hit nor shown to be fixed.</summary>
+    private IEnumerable<Change> NotSeen() =>
         from life in Lives
-        where life is { IsNews: true, Stage: FindingTrend.Gone }
-        join known in outcome.Known on life.Signature equals known.Id
-        where !known.NeverReproduced
-        select Change.About("fixed", life.Signature, known.Title ?? life.What, life.ReplayWords);
+        where !IsGate && life.Stage == FindingTrend.NotTried
+        select Change.About("not seen", life.Signature, life.Title, OpenSince([life]));
 
     /// <summary>A long reason keeps its end, because the cause and the advice follow the list of tests.</summary>
     private IEnumerable<Change> Reasons()
@@ -173,9 +213,9 @@ internal sealed record Change(string Status, string Text)
     public string? Id { get; init; }
 
     /// <summary>Creates the line of a finding. It omits the id of a crash, which only repeats the error in the title.</summary>
-    public static Change About(string status, string id, string title, string? remark)
+    public static Change About(string status, string id, string title, params string?[] remarks)
     {
-        string?[] notes = [LoggedError.IsSpecificId(id) ? null : id, remark];
+        string?[] notes = [LoggedError.IsSpecificId(id) ? null : id, .. remarks];
         var inBrackets = string.Join(", ", notes.OfType<string>());
         return new(status, EntryText.Title(title) + (inBrackets == "" ? "" : $" ({inBrackets})")) { Id = id };
     }

@@ -31,7 +31,7 @@ internal static class ValidationPage
         ];
         var picture = new CoveragePicture(news);
         Html[] entries = [.. outcome.Entries.Select((entry, n) => Entry(n + 1, entry, news, loadTest))];
-        var changes = Stack(news.Changes.Select(change => Changed(change, outcome)), Hint(news.BaselineNote));
+        var changes = Stack(LastNight(news), news.Changes.Select(change => Changed(change, news)), Hint(news.BaselineNote));
         var title = $"{VerdictWords.Symbol(validity)} {plan.Systems[0]} · {command}";
         return PageTemplate.Render(title, links: [], PageTemplate.OverviewFiles, Html.Of(
             $"""
@@ -42,25 +42,32 @@ internal static class ValidationPage
             {Section("Retest", [.. outcome.Retests.Where(_ => outcome.IsRetest).Select(Retested)])}
             {Section(ValidationText.FindingsHeading(outcome), entries)}
             {Section("Next step", Step(EntryText.NextStep(news)))}
+            {(trend.Count < 2 ? Html.Empty : Fold($"Trend of {trend.Count} validations", TrendSection.Render(trend, lives, outcome)))}
             {Section(ValidationText.UnknownHeading, [.. reasons.Select(Line)])}
             {ValidationText.Remarks(outcome, lives).Select(each => Section(each.Heading, [.. each.Lines.Select(Line)]))}
             {(ValidationText.ToExpect(outcome) is { } yaml ? Fold(ValidationText.ExpectHeading, Command(Lines(yaml))) : Html.Empty)}
             {Section("Tested", [.. ValidationText.Tested(outcome.Coverage).Select(each => Tested(outcome, picture, each))])}
             {Section(ValidationText.GapsHeading, [.. outcome.Gaps.Select(Gap)])}
-            {(trend.Count < 2 ? Html.Empty : Fold($"Trend of {trend.Count} validations", TrendSection.Render(trend, lives)))}
+            {Fold(Terms.Heading, Pairs(Terms.UsedIn(news)))}
             </main>
             """));
     }
 
-    public static string AnchorOf(Finding finding) => $"finding-{finding.Id}";
+    public static string AnchorOf(Finding finding) => AnchorOf(finding.Id);
+
+    /// <summary>The place of a finding in any campaign's page. One that did not occur has its row of the trend.</summary>
+    public static string AnchorOf(string id) => $"finding-{id.Replace(' ', '-')}";
 
     public static Html Link(string directory, string text, string file = CampaignPage.FileName, string anchor = "") =>
         Html.Of($"""<a href="{PageTemplate.Address($"{directory}/{file}")}{anchor}">{text}</a>""");
 
-    private static Html Changed(Change change, ValidationSummary outcome)
+    private static Html LastNight(ValidationNews news) => news.Last is not var (night, sentence) ? Html.Empty : Html.Of(
+        $"""<p class="change">{Status("last")} {TrendSection.Link(night, sentence)} <a href="#trend">Trend</a></p>""");
+
+    private static Html Changed(Change change, ValidationNews news)
     {
-        var finding = outcome.Findings.FirstOrDefault(each => each.Id == change.Id);
-        var text = finding is null ? Html.Of($"{change.Text}") : Html.Of($"<a href=\"#{AnchorOf(finding)}\">{change.Text}</a>");
+        var hasPlace = news.Outcome.Findings.Any(each => each.Id == change.Id) || news.Lives.Any(life => life.Signature == change.Id);
+        var text = hasPlace ? Html.Of($"<a href=\"#{AnchorOf(change.Id!)}\">{change.Text}</a>") : Html.Of($"{change.Text}");
         return Html.Of($"<p class=\"change\">{Status(change.Status)} {text}</p>");
     }
 
@@ -120,13 +127,13 @@ internal static class ValidationPage
         return Fold(Html.Of($"{status} <b class=\"invalid\">{title}</b> {about}"), Html.Of(
             $"""
             <span id="{AnchorOf(finding)}"></span>
+            <p class="hint">To reproduce it, run this in the folder in which the validation was started:</p>
+            {Command(news.CommandOf(finding))}
             {timeline}
             {Listing([.. seen.Log.Select(LogPatterns.Quote)])}
             {EntryText.Notes(finding).Select(note => Html.Of($"<p><b>{note.Name}</b> {note.Text}</p>"))}
             {Paragraph(seen.Cause.Rule == "" || seen.Guess is not null ? null : $"The rule: {seen.Cause.Rule}")}
             {Paragraph(finding.Shrunk is { } story ? $"Shrunk to {story.Size}{FindingText.Remarks(story)}." : null)}
-            <p class="hint">To reproduce it, run this in the folder in which the validation was started:</p>
-            <pre class="command"><code>{news.CommandOf(finding)}</code></pre>
             {Step(news.Since(finding))}
             <p class="hint">To report it, paste {Link(FindingMarkdown.Folder, "its Markdown", $"{finding.Id}.md")} into an issue.</p>
             <p class="hint">Diagrams, histories and logs:</p>

@@ -23,6 +23,7 @@ public static class ValidationTerminal
         var (outcome, lives, next) = (news.Outcome, news.Lives, EntryText.NextStep(news));
         var (validity, entries) = (outcome.Validity, outcome.DetailedEntries);
         WriteSection(console, ValidationNews.Heading, [
+            .. new[] { news.Last?.Sentence }.OfType<string>().Select(sentence => ("last", sentence)),
             .. news.Changes.Select(change => (change.Status, change.Text)),
             .. new[] { news.BaselineNote }.OfType<string>().Select(e => ("", e)),
         ]);
@@ -52,6 +53,10 @@ public static class ValidationTerminal
 
         WriteSection(console, "Tested", ValidationText.Tested(outcome.Coverage).Select(each => (each.Method.Word(), each.Text)));
         WriteSection(console, "Not tested", Untested(outcome).Select(line => ("-", line)));
+
+        // Whoever has a trend has seen them before, and the page still has them.
+        if (news.Nights.Count < 2)
+            WriteSection(console, Terms.Heading, Terms.UsedIn(news).Select(term => ("-", $"{term.Word}: {term.Meaning}")));
         console.WriteLine();
         WriteFact(console, "system", news.Tested);
         WriteFact(console, "report", Path.Combine(directory, CampaignPage.FileName));

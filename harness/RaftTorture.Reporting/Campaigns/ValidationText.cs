@@ -29,17 +29,21 @@ internal static class ValidationText
     /// <summary>Quotes strings as JSON, which is also valid YAML.</summary>
     private static readonly JsonSerializerOptions QuotedYaml = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>A line for each method that has run.</summary>
+    /// <summary>A line for each method that has run. Their first numbers add up to the passed tests of the summary.</summary>
     internal static IEnumerable<(Method Method, string Text)> Tested(ValidationCoverage coverage)
     {
         if (coverage.Rules.Count > 0)
-            yield return (Method.Rules, $"{Passed(coverage.Rules)} Raft rules passed{Failed(coverage.Rules)}{Untested(coverage.Rules)}");
+        {
+            yield return (Method.Rules, $"{Tests(Method.Rules)}; "
+                + $"{Passed(coverage.Rules)} Raft rules passed{Failed(coverage.Rules)}{Untested(coverage.Rules)}");
+        }
+
         if (coverage.Activities.Count > 0)
         {
             var reached = coverage.Activities.Count(item => item.Validity != Validity.Unknown);
             var (faults, classes) = (coverage.Activities.Sum(item => item.Tried.Count), coverage.Classes);
             var share = classes.All == 0 ? "" : $", which cover {classes.Covered:N0} of {classes.All:N0} combinations of fault and step";
-            yield return (Method.Fuzz, $"{Count(coverage.PassedTests(Method.Fuzz), "test")} passed; "
+            yield return (Method.Fuzz, $"{Tests(Method.Fuzz)}; "
                 + $"{reached} of {coverage.Activities.Count} activities tested{Failed(coverage.Activities)}; "
                 + $"{Count(faults, "distinct fault")}{share}{Also(classes.Earlier, "more in earlier validations")}"
                 + (coverage.KnownBugs is { All: > 0 } known ? $"; {known}" : ""));
@@ -50,18 +54,21 @@ internal static class ValidationText
             var verdicts = runs.CountBy(run => run.Validity).Select(each => $"{each.Value} {VerdictWords.Word(each.Key)}");
             var sizes = runs.Select(run => run.Nodes).OfType<int>().Distinct().Order().ToList();
             var nodes = sizes is [] ? "" : sizes is [var size] ? $" with {size} nodes" : $" with {sizes[0]} to {sizes[^1]} nodes";
-            yield return (Method.Run, $"{Count(runs.Count, "real-time test")}{nodes}: {string.Join(", ", verdicts)}; "
+            yield return (Method.Run, $"{Tests(Method.Run)}; {Count(runs.Count, "real-time test")}{nodes}: {string.Join(", ", verdicts)}; "
                 + $"{Count(runs.Sum(run => run.Faults ?? 0), "fault")} and {Count(runs.Sum(run => run.Operations), "client operation")}");
         }
 
         if (coverage.Results[Method.Operations].Any())
         {
             var groups = coverage.Operations.OrderBy(item => item.Validity == Validity.Unknown).GroupBy(ResultOf, item => item.Name);
-            yield return (Method.Operations, string.Join("; ", groups.Select(same => $"{same.Key}: {string.Join(", ", same)}")));
+            var names = groups.Select(same => $"{same.Key}: {string.Join(", ", same)}");
+            yield return (Method.Operations, string.Join("; ", names.Prepend(Tests(Method.Operations))));
         }
 
         if (coverage.SubjectsOf(Method.Points) is [_, ..] points)
             yield return (Method.Points, $"{Passed(points)} crash points passed{Failed(points)}");
+
+        string Tests(Method method) => $"{Count(coverage.PassedTests(method), "test")} passed";
 
         static string ResultOf(SubjectStatus operation) => operation.Validity switch
         {
@@ -89,25 +96,30 @@ internal static class ValidationText
         let result = test.Value == KnownBugResult.Unfinished ? $"not tested: {why.Reason}" : $"{test.Value}".ToLowerInvariant()
         select $"{test.Key} ({result})";
 
-    /// <summary><c>summary.md</c>. Only the verdict and what has changed are not folded.</summary>
+    /// <summary><c>summary.md</c>. Only the verdict and what has changed are not folded. A gate has nothing else.</summary>
     public static string Markdown(ValidationNews news)
     {
         var outcome = news.Outcome;
         var text = new StringBuilder($"### {VerdictWords.Label(outcome.Validity)}: ")
             .Append($"{MarkdownText.Of(news.Tested)}\n\n{MarkdownText.Of(outcome.Summary)}\n");
+        if (news.Last is var (night, sentence))
+            text.Append($"\n{MarkdownText.Of(sentence)}{(TrendSection.JobOf(night) is { } job ? $" [Its job](<{job}>)" : "")}\n");
         text.AppendJoin("", news.Changes.Select((each, n) => $"{(n == 0 ? "\n" : "")}- **{each.Status}:** {MarkdownText.Of(each.Text)}\n"));
         text.Append(List(outcome.IsRetest ? outcome.Retests.Select(each => each.Sentence) : []));
         text.Append(news.BaselineNote is { } note ? $"\n{MarkdownText.Of(note)}\n" : "");
         Fold("Target check", outcome.Coverage.CheckLines is [_, ..] steps ? $"\n{MarkdownText.Fenced("", string.Join('\n', steps))}" : "");
-        foreach (var entry in outcome.DetailedEntries)
+        foreach (var entry in outcome.DetailedEntries.Where(news.IsInSummary))
             Fold($"{news.StatusOf(entry)}: {EntryText.Title(entry[0])}", Details(entry));
         Fold(UnknownHeading, List(outcome.IsComplete ? Undecided(outcome) : [WhyIncomplete(outcome)]));
+        if (news.IsGate)
+            return text.ToString();
         foreach (var (heading, lines) in Remarks(outcome, news.Lives))
             Fold(heading, List(lines));
         Fold(ExpectHeading, ToExpect(outcome) is { } yaml ? $"\n{MarkdownText.Fenced("yaml", string.Join('\n', yaml))}" : "");
         Fold("Tested", List(Tested(outcome.Coverage).Select(each => $"{each.Method.Word()}: {each.Text}")));
         Fold(KnownBugsHeading, List(KnownBugs(outcome)));
         Fold(GapsHeading, List(outcome.Gaps.Select(gap => gap.Sentence)));
+        Fold(Terms.Heading, List(Terms.UsedIn(news).Select(term => $"{term.Word}: {term.Meaning}")));
         return text.ToString();
 
         void Fold(string heading, string content) => text.Append(content == "" ? ""

@@ -88,7 +88,7 @@ public static class Story
             yield return new($"By then {answer.Node} has {IncidentStory.Answered(new(asked, answer))}.", []);
         }
         else if (stage == MoveKind.Audit
-            && moves.Where(IsRead).Select(read => $"{read.Result} from {read.Node}").ToList() is [_, ..] answers)
+            && DescribeReads(moves.Where(IsRead)) is [_, ..] answers)
         {
             yield return new($"The reads of {violation!.FirstImpossible.Key} return: {string.Join(", ", answers)}.", [.. moves]);
             moves.Clear();
@@ -97,6 +97,22 @@ public static class Story
         yield return new($"{Occurrence.FindingLabel}{(violation?.Sentence ?? FindingOf(record.Verdict)).TrimEnd('.')}.", [.. moves]);
 
         static bool IsRead(LockstepMove move) => move is { Kind: MoveKind.Answer, Operation: Functions.Read };
+    }
+
+    /// <summary>Lists each node's results in their order, and counts those that it gave several times in a row.</summary>
+    private static List<string> DescribeReads(IEnumerable<LockstepMove> reads)
+    {
+        var runs = new List<(LockstepMove Read, int Count)>();
+        foreach (var read in reads)
+        {
+            var last = runs.FindLastIndex(run => run.Read.Node == read.Node);
+            if (last >= 0 && runs[last].Read.Result == read.Result)
+                runs[last] = (read, runs[last].Count + 1);
+            else
+                runs.Add((read, 1));
+        }
+
+        return runs.ConvertAll(run => $"{run.Read.Result} from {run.Read.Node}{(run.Count > 1 ? $" ({run.Count} times)" : "")}");
     }
 
     /// <returns>The index of the action with which each test of the cluster began, and the number of the test to show.</returns>

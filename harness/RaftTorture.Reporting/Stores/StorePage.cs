@@ -59,7 +59,9 @@ public static class StorePage
 
     private static Html Finding(StoreEntry campaign, FindingLife life) => Html.Of(
         $"""
-        <tr><td>{Status(life.Status)}<td>{FindingLives.TitleOf(life.Signature)}<small>{life.System}</small>
+        <tr><td>{Status(life.Status)}
+        <td>{Link($"{campaign.Path}/{CampaignPage.FileName}", life.Title, $"#{ValidationPage.AnchorOf(life.Signature)}")}
+        <small>{life.System}</small>
         <td>{life.FirstSeen:yyyy-MM-dd} to {life.LastSeen:yyyy-MM-dd}
         <small>in {life.Campaigns} campaign{(life.Campaigns == 1 ? "" : "s")}</small>
         <td>{Link($"{campaign.Path}/{CampaignPage.FileName}", campaign.Name)}
@@ -93,7 +95,8 @@ public static class StorePage
 
     private static string Address(string service, string path) => $"/{service}/{PageTemplate.Address(path)}";
 
-    private static Html Link(string path, string text) => Html.Of($"""<a href="{Address("files", path)}">{text}</a>""");
+    private static Html Link(string path, string text, string anchor = "") =>
+        Html.Of($"""<a href="{Address("files", path)}{anchor}">{text}</a>""");
 
     private static string Verdict(StoreEntry run) => run.Validity is { } validity ? VerdictWords.Label(validity) : "–";
 
