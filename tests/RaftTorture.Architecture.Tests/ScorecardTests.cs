@@ -85,6 +85,7 @@ public sealed class ScorecardTests : ScriptFixture
 
         var after = pages.SelectMany(page => File.ReadAllLines(PathOf(page))).ToArray();
         Assert.That((after.Length, after.Zip(before).Count(line => line.First != line.Second)), Is.EqualTo((before.Length, 22)));
+        Assert.That(after.First(line => line.StartsWith("| etcd ")), Does.StartWith("| etcd | 1.2 | 0 | ").And.Contain("findings.md#"));
     }
 
     [TestCase("3 of 3", "a", "still-failing", 0)]
