@@ -195,7 +195,7 @@ public class ValidationAdviceTests : ValidationFixture
 
         var outcome = await PlayAsync(each => each.Method == Method.Run ? ScriptedPlayer.Valid(each) with { Coverage = rows } : null);
 
-        Assert.That(outcome.Gaps.Single(gap => gap.Names.Contains("membership")).Why.Advice, Does.EndWith(" paced,membership"));
+        Assert.That(outcome.Gaps.Single(gap => gap.Names.Contains("membership")).Why.Advice, Does.EndWith(" membership"));
     }
 
     [Test]

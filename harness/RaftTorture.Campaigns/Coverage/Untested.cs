@@ -66,14 +66,13 @@ internal sealed class Untested(ValidationSummary validation)
 
     private static IEnumerable<string> LacksOf(CaseResult result) => result.Lacks.Concat(result.Forecast?.Lacks ?? []);
 
-    /// <summary>Names the fault families of the situations that a validation leaves to <c>run</c>.</summary>
+    /// <summary>Names the fault families of the situations that a validation leaves to <c>run</c>. Some exclude each other.</summary>
     private string AdviceOnFaults()
     {
         var names = _coverage.Situations.Select(each => each.Name).Where(name => StatusOfSituation(name)!.Why == Coverage.NoSuchFault);
         var kinds = Situations.All.IntersectBy(names, each => each.Name).SelectMany(each => each.Needs, (_, any) => any[0].Word());
-        var nemesis = string.Join(',', kinds.Distinct().Prepend(PlanDefaults.Paced));
-        return validation.Plan.Audience.Source == SystemSource.Code ? $"Set Plan.Nemesis to {nemesis} in a single run"
-            : $"Use `raft-torture run` with --nemesis {nemesis}";
+        var setting = validation.Plan.Audience.Source == SystemSource.Code ? "Plan.Nemesis of a single run" : "--nemesis of `run`";
+        return $"Set {setting} to {PlanDefaults.Paced} and one of {string.Join(", ", kinds.Distinct())}";
     }
 
     /// <summary>Joins what the real-time tests say about a situation. The test that got furthest with it gives the reason.</summary>
