@@ -129,7 +129,7 @@ public partial class CampaignPageTests
     [Test]
     public void The_trend_has_a_row_for_each_finding_and_a_column_for_each_night()
     {
-        var rows = FourthNight().Split("<div class=\"nights\">")[1].Split("<span>")[2..];
+        var rows = FourthNight().Split("<div class=\"nights\">")[1].Split("<span>")[3..];
 
         Assert.That(rows.Select(row => string.Join(' ', Texts(row, "<i class=\"(.*?)\""))), Is.EqualTo(new[]
         {
@@ -142,7 +142,7 @@ public partial class CampaignPageTests
     {
         var page = FourthNight();
 
-        Assert.That(Texts(page, "href=\"#(finding-.*?)\""), Has.Exactly(3).Items.And.SubsetOf(Texts(page, "id=\"(.*?)\"")));
+        Assert.That(Texts(page, "href=\"#(finding-.*?)\""), Is.SubsetOf(Texts(page, "id=\"(.*?)\"")).And.Exactly(3).Items);
     }
 
     [Test]

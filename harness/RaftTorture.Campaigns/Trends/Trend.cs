@@ -166,7 +166,11 @@ public sealed record Trend
     {
         var nights = Nights.Add(night);
         if (nights.Count - DetailedNights - 1 is >= 0 and var old)
-            nights = nights.SetItem(old, nights[old] with { Findings = null, Passed = null, PassedTests = null, Folder = null, Job = null });
+        {
+            var brief = nights[old] with { Findings = null, Passed = null, PassedTests = null, Folder = null, Job = null };
+            nights = nights.SetItem(old, brief);
+        }
+
         return this with
         {
             Nights = nights.RemoveRange(0, Math.Max(0, nights.Count - MaxNights)),

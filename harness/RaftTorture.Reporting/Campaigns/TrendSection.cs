@@ -47,7 +47,7 @@ internal static class TrendSection
             <div class="nights">
               <span>runs, with controls <small>up to {most:#,0}</small></span>
               <div class="bars">{shown.Select(campaign => Bar(campaign, most))}</div>
-              <span class="verdicts">verdict</span>
+              <span>verdict</span>
               <div>{shown.Select(Verdict)}</div>
               {rows}
             </div>

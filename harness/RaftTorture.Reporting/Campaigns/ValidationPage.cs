@@ -62,7 +62,7 @@ internal static class ValidationPage
         Html.Of($"""<a href="{PageTemplate.Address($"{directory}/{file}")}{anchor}">{text}</a>""");
 
     private static Html LastNight(ValidationNews news) => news.Last is not var (night, sentence) ? Html.Empty : Html.Of(
-        $"""<p class="change">{Status("last")} {TrendSection.Link(night, sentence)} <a href="#trend">Trend</a></p>""");
+        $"""<p class="change">{Status("last")} {TrendSection.Link(night, sentence)} · <a href="#trend">Trend</a></p>""");
 
     private static Html Changed(Change change, ValidationNews news)
     {
