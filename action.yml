@@ -11,13 +11,13 @@ inputs:
     description: A hard time limit for validating `system`, in minutes. Without one, the suite runs to its end, and the search until minute 10.
     default: ""
   quick:
-    description: With `system`, true to run only the suite.
+    description: With `system`, true to run only the suite. With `baseline` too, the summary has only what the change broke or fixed.
     default: "false"
   arguments:
     description: "With `system`, further flags of `validate`. Otherwise any command, such as `campaign plan.yaml`; `run` if empty."
     default: ""
   baseline:
-    description: With `system`, an older version, image tag or path. The step then fails only on bugs that this build does not have.
+    description: With `system`, an older checkout, program, version or image tag. The step then fails only on bugs that it does not have.
     default: ""
   shard:
     description: With `system`, the part of the validation that this job runs, such as 2/4; or `merge` for the job that joins the parts.
