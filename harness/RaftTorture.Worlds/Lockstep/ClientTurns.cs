@@ -9,7 +9,8 @@ namespace RaftTorture.Worlds.Lockstep;
 /// <param name="runWokenNodes">Lets the nodes that have input run until they rest.</param>
 internal sealed class ClientTurns(SocketLoop loop, Action runWokenNodes, IReadOnlyList<SteppedNode> nodes)
 {
-    /// <summary>How long a client may take to act on a response. It may have to start a node or a program first.</summary>
+    /// <summary>How long clients may take to act in one step. They may have to start a node or a program first.</summary>
+    /// <remarks>It counts over all turns of the step, because a client that pings in real time never stops taking turns.</remarks>
     private static readonly TimeSpan TurnTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The same once a client has kept its turn for too long. The run does not repeat then anyway.</summary>
@@ -20,6 +21,9 @@ internal sealed class ClientTurns(SocketLoop loop, Action runWokenNodes, IReadOn
     /// relayed. Otherwise that step does nothing.
     /// </summary>
     private static readonly TimeSpan Silence = TimeSpan.FromMilliseconds(2);
+
+    /// <summary>A client may poll its node without end.</summary>
+    private const int MaxTurns = 5000;
 
     private readonly List<Action> _forNodes = [];
     private readonly List<(object Connection, Action Deliver)> _forClients = [];
@@ -41,10 +45,27 @@ internal sealed class ClientTurns(SocketLoop loop, Action runWokenNodes, IReadOn
     public void NoteConnection() => _hasNewConnection = true;
 
     /// <summary>Waits until the client that acts has sent a request, or has finished.</summary>
-    public void AwaitTurnEnd(ClientRelays clients, TimeSpan timeout)
+    /// <param name="timeout">It applies only once a client has kept its turn for too long.</param>
+    public void AwaitTurnEnd(ClientRelays clients, TimeSpan timeout) => Await(clients, _hasTimedOut ? timeout : TurnTimeout);
+
+    /// <summary>Gives one client its response, or else gives the nodes all requests, until nothing is held.</summary>
+    public void TakeTurns(ClientRelays clients)
+    {
+        var left = TurnTimeout;
+        for (var turn = 0; turn < MaxTurns; turn++)
+        {
+            if (DeliverResponse())
+                left -= Await(clients, _hasTimedOut ? ShortTimeout : left);
+            else if (!DeliverRequests())
+                return;
+            runWokenNodes();
+        }
+    }
+
+    /// <returns>How long it has waited.</returns>
+    private TimeSpan Await(ClientRelays clients, TimeSpan limit)
     {
         var start = Stopwatch.GetTimestamp();
-        var limit = _hasTimedOut ? timeout : TurnTimeout;
         while (clients.IsAnyBusy && Stopwatch.GetElapsedTime(start) < limit)
         {
             var isSilent = !loop.Poll(Silence);
@@ -56,18 +77,16 @@ internal sealed class ClientTurns(SocketLoop loop, Action runWokenNodes, IReadOn
 
         _hasTimedOut |= clients.IsAnyBusy;
         clients.ForgetBusy();
+        return Stopwatch.GetElapsedTime(start);
     }
 
-    /// <summary>Gives one client its response, or else gives the nodes all requests.</summary>
-    /// <returns>False if nothing was held.</returns>
-    public bool GiveNextTurn(ClientRelays clients)
+    private bool DeliverResponse()
     {
         if (_forClients is not [var (connection, _), ..])
-            return DeliverRequests();
+            return false;
         var due = _forClients.FindAll(each => each.Connection == connection);
         _forClients.RemoveAll(each => each.Connection == connection);
         due.ForEach(each => each.Deliver());
-        AwaitTurnEnd(clients, ShortTimeout);
         return true;
     }
 
