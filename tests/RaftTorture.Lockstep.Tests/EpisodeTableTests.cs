@@ -514,7 +514,7 @@ internal sealed class EpisodeTableTests
         Assert.That(search.Ledger.Entries.Select(entry => entry.Outcome).OfType<TrialOutcome.Inconclusive>(), Is.Empty);
         Assert.That(search.Ledger.AbandonedChecks, Is.Empty);
         Assert.That(search.Triage.Findings.Select(each => $"{each.Failure.Episodes[^1]}: {each.Failure.Symptom}"), Is.Empty);
-        var unbuilt = search.Episodes.Tallies.Where(tally => tally.Steps.IsEmpty).ToList();
+        var unbuilt = search.Episodes.Tallies.Where(tally => tally is { Steps.IsEmpty: true, IsOptional: false }).ToList();
         string[] lacking = system.ListsLearnersAsVoters ? ["members/promote"]
             : system.MinVoters > 1 ? ["members/shrink", "members/grow"]
             : system.RemovesAfterMs is not null ? ["large-state/snapshot"] : [];
@@ -542,7 +542,9 @@ internal sealed class EpisodeTableTests
     internal static FuzzSearch Search(MemorySystem system, MemorySystem measured, string activity, int episodes)
     {
         var plan = new Plan { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"], StopAtViolation = true };
-        var (search, trials) = (new FuzzSearch(plan, new EpisodeSearch(Activity.Select(activity.Split(',')), seed: 1)), 0);
+        var optional = activity == Activity.Any ? Activity.OfRules : [];
+        var order = new EpisodeSearch(Activity.Select(activity.Split(',')), seed: 1, optional: optional);
+        var (search, trials) = (new FuzzSearch(plan, order), 0);
         MemoryCluster.Sweep(search, _ => system, measured.Measure(), (_, _) =>
         {
             Assert.That(++trials, Is.LessThan(episodes + 50), "the trials end without episodes");

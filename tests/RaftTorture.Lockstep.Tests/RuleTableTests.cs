@@ -255,7 +255,7 @@ internal sealed class RuleTableTests
 
         AssertOutcome(Test(rule, Plain, new SystemProfile(), _ => { }), RuleState.NotTested, why);
 
-        void Claim(RuleTrial trial)
+        void Claim(RuleRun trial)
         {
             if (isSeen is { } seen)
                 trial.Observe(seen, "it happened");

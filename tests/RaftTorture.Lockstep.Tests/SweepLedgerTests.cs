@@ -154,7 +154,7 @@ internal sealed class SweepLedgerTests
 
         Assert.That(search.Ledger.Decide(requiresPrerequisites: true), Is.EqualTo(validity));
 
-        void Claim(RuleTrial trial)
+        void Claim(RuleRun trial)
         {
             trial.Observe(trial.Attempt == failures, "it happened");
             trial.Control(true, "it works");

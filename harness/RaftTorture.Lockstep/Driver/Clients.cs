@@ -132,7 +132,11 @@ internal sealed class Clients(Conductor conductor, long seed)
     }
 
     /// <summary>Sends a read. If the node may be a deposed leader, its clock must first catch up with the others.</summary>
-    public Request Read(Member node, string key) => Send(node, new Operation(Functions.Read, key, Value.Absent), isSlow: false);
+    public Request Read(Member node, string key)
+    {
+        conductor.Watcher?.BeforeEvent(ScenarioEvent.Read);
+        return Send(node, new Operation(Functions.Read, key, Value.Absent), isSlow: false);
+    }
 
     public void Abandon(params IEnumerable<Request> requests)
     {

@@ -245,4 +245,20 @@ internal interface IStepWatcher
     void BeforeDelivery(Burst burst);
 
     void AfterStep();
+
+    /// <summary>Is called before a larger action.</summary>
+    void BeforeEvent(ScenarioEvent kind)
+    {
+    }
+}
+
+/// <summary>The larger actions of a scenario, between which its situation is complete.</summary>
+internal enum ScenarioEvent
+{
+    Election,
+    Write,
+    Read,
+
+    /// <summary>Messages that were held back arrive.</summary>
+    Delivery,
 }

@@ -131,6 +131,7 @@ internal static class ElectionActions
     /// <summary>Makes a node a candidate of a later term, with pre-votes of these peers if it needs them. Its requests are held.</summary>
     public static void Campaign(this Conductor c, Member node, params Member[] peers)
     {
+        c.Watcher?.BeforeEvent(ScenarioEvent.Election);
         c.Awaited = $"{node} to become a candidate";
         var term = peers.Append(node).Max(each => each.Term);
         TimeOutVotersFirst(c, node, peers);
@@ -143,6 +144,7 @@ internal static class ElectionActions
     public static bool TryElect(
         this Conductor c, Member node, Member[] voters, double elections = 4 * LongestTimeout, bool votersGetTime = true)
     {
+        c.Watcher?.BeforeEvent(ScenarioEvent.Election);
         c.Awaited = $"{node} to win an election";
         foreach (var voter in voters.Where(voter => votersGetTime && voter.Leads))
         {
@@ -215,6 +217,7 @@ internal static class ElectionActions
     /// <summary>Runs an election until the voter is in the candidate's term. Its reply is still held afterwards.</summary>
     public static void ElectUntilVote(this Conductor c, Member node, Member voter)
     {
+        c.Watcher?.BeforeEvent(ScenarioEvent.Election);
         c.Awaited = $"{voter} to vote for {node}";
         var term = Math.Max(node.Term, voter.Term);
         TimeOutVotersFirst(c, node, [voter]);
@@ -310,6 +313,7 @@ internal static class ElectionActions
     /// </returns>
     public static bool DeliverOnOneConnection(this Conductor c, Member node, Member leader, int guess)
     {
+        c.Watcher?.BeforeEvent(ScenarioEvent.Delivery);
         Burst[] bursts = [];
         for (var tick = 0; tick < c.Profile.Ticks(0.3) && (tick < 2 || bursts.Length == 0); tick++)
         {

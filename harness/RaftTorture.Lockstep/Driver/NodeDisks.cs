@@ -94,7 +94,7 @@ internal sealed class NodeDisks(Conductor c)
     /// <returns>The first call that failed, or null.</returns>
     public DiskCall? WhileFsyncsFail(Member node, int spared, Action actions)
     {
-        var failing = new FailingFsyncs(c, node, spared);
+        var (failing, watcher) = (new FailingFsyncs(c, node, spared), c.Watcher);
         c.Step(() => c.Cluster.Nodes.HoldDisk(node.Name, DiskHold.Flushes));
         c.Watcher = failing;
         try
@@ -103,7 +103,7 @@ internal sealed class NodeDisks(Conductor c)
         }
         finally
         {
-            c.Watcher = null;
+            c.Watcher = watcher;
         }
 
         c.Step(() => c.Cluster.Nodes.HoldDisk(node.Name, DiskHold.None));

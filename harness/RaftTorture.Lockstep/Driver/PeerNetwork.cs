@@ -159,6 +159,7 @@ internal sealed class PeerNetwork(Conductor c)
     /// <returns>The bursts with data that have arrived at a receiver that still had their connection open.</returns>
     public Burst[] Unpark((string From, string To)? link = null)
     {
+        c.Watcher?.BeforeEvent(ScenarioEvent.Delivery);
         var arrived = new List<Burst>();
         foreach (var burst in TakeParked(link))
         {

@@ -19,6 +19,7 @@ internal static class WriteActions
     /// <param name="bytes">The size of each value; 0 for a short one.</param>
     public static Request[] Write(this Conductor c, Member node, int count = 1, int bytes = 0)
     {
+        c.Watcher?.BeforeEvent(ScenarioEvent.Write);
         Request[] requests = [.. Enumerable.Range(0, count).Select(n => c.Clients.Write(node, c.Clients.NewKey(IsReadBack(n)), bytes))];
         return AwaitSent(c, node, requests);
 
@@ -33,6 +34,7 @@ internal static class WriteActions
     /// <returns>The last write.</returns>
     public static Request TryCommit(this Conductor c, Member leader, Member[] followers, int count = 1)
     {
+        c.Watcher?.BeforeEvent(ScenarioEvent.Write);
         c.Awaited = $"{leader} to commit a write with {Names(followers)}";
         var writes = new List<Request>();
         while (writes.Count < count && writes.All(write => write.IsOk))

@@ -12,7 +12,7 @@ public sealed partial record Activity
     /// <summary>Within this namespace, <c>LargeState</c> alone names the scripts.</summary>
     private const TriggerClass Large = TriggerClass.LargeState;
 
-    /// <summary>All activities. To add one, write its script and list it here.</summary>
+    /// <summary>The activities of the suite. To add one, write its script and list it here.</summary>
     public static ImmutableArray<Activity> All { get; } =
     [
         new("install-snapshot", "behind", SnapshotInstall, "A follower catches up from a snapshot.")
@@ -193,6 +193,26 @@ public sealed partial record Activity
             Kind = Scale, Prerequisites = Snapshots | Tracer, Settings = Basic,
             Simpler = [(SnapshotInstall, "catch-up/behind: hang at disk 1"), (StalledFsync, "install-snapshot/behind")],
         },
+    ];
+
+    /// <summary>The scenario of each rule, in the order in which a search takes them. The suite has none of them.</summary>
+    /// <remarks>
+    /// Those with a cheap setup come first. Among them, the later rules are about what clients see, so that the history shows any damage.
+    /// </remarks>
+    public static ImmutableArray<Activity> OfRules { get; } =
+    [
+        .. from rule in Rule.All.Reverse()
+           orderby rule.NodeCount, rule.NeedsSnapshots, rule.RestartsNodes
+           select new Activity("rule", rule.Name, rule.Trigger | (rule.RestartsNodes ? PowerCut : TriggerClass.None), rule.Outline)
+           {
+               Script = RuleActivity.Run,
+               Rule = rule,
+               MinNodes = rule.NodeCount,
+               Prerequisites = rule.NeedsSnapshots ? Snapshots : ActivityPrerequisites.None,
+               Settings = Basic | Scenario,
+               EndsWithRestart = rule.RestartsNodes,
+               Boundaries = (start, _) => RuleActivity.AtOtherNodes(start, rule),
+           },
     ];
 
     private static Activity OfSnapshot(string start, string description, Func<EpisodeRun, Member> node, int earlier) =>

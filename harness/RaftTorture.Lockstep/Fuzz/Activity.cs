@@ -14,7 +14,7 @@ public sealed partial record Activity(string Name, string Start, TriggerClass Tr
     /// <summary>Stands for all activities.</summary>
     public const string Any = "all";
 
-    public static IEnumerable<string> Names => All.Select(activity => activity.Name).Distinct();
+    public static IEnumerable<string> Names => All.Concat(OfRules).Select(activity => activity.Name).Distinct();
 
     /// <summary>Its name in an episode.</summary>
     public string Id => $"{Name}/{Start}";
@@ -28,6 +28,9 @@ public sealed partial record Activity(string Name, string Start, TriggerClass Tr
 
     /// <summary>Sets up the starting state in a healthy cluster, and then calls <see cref="EpisodeRun.RunActivity"/>.</summary>
     internal Action<EpisodeRun> Script { get; init; } = _ => { };
+
+    /// <summary>The rule whose scenario it runs; null for any other activity.</summary>
+    internal Rule? Rule { get; private init; }
 
     /// <summary>The operator command that it needs; null for none.</summary>
     internal string? Command { get; init; }
@@ -75,9 +78,14 @@ public sealed partial record Activity(string Name, string Start, TriggerClass Tr
 
     private ActivityKind Kind { get; init; }
 
-    /// <param name="names">Each is <see cref="Any"/>, a name, or a name with a starting state.</param>
+    /// <param name="names">Each is a name, a name with a starting state, or <see cref="Any"/> for the activities of the suite.</param>
     public static IEnumerable<Activity> Select(IReadOnlyCollection<string> names) =>
-        All.Where(activity => names.Contains(Any) || names.Contains(activity.Name) || names.Contains(activity.Id));
+        from activity in All.Concat(OfRules)
+        where (names.Contains(Any) && activity.Rule is null) || names.Contains(activity.Name) || names.Contains(activity.Id)
+        select activity;
+
+    /// <returns>Null if no activity has this id.</returns>
+    public static Activity? Find(string? id) => All.Concat(OfRules).FirstOrDefault(activity => activity.Id == id);
 
     public override string ToString() => Id;
 
@@ -95,7 +103,7 @@ public sealed partial record Activity(string Name, string Start, TriggerClass Tr
         : NeedsSnapshots && profile.SnapshotEntries == 0 ? $"needs {Lag.NoSnapshots}"
         : HasOneVoter && profile.ShrinksToOne is false ? $"needs {MembershipActivities.OneVoter}"
         : NeedsTerms && profile is { IsMeasured: true, HasTerms: false } ? profile.NeedOfTerms
-        : null;
+        : Rule?.WhyUntestable(abilities) ?? Rule?.WhyUntestable(profile);
 }
 
 internal enum ActivityKind

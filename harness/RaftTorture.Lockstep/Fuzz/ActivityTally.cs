@@ -26,6 +26,9 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
 
     public Activity Activity => activity;
 
+    /// <summary>Whether only the search runs it, so that the verdict does not need a test of it.</summary>
+    public bool IsOptional { get; init; }
+
     /// <summary>The tests of this activity that have found a bug in some Raft.</summary>
     public ImmutableArray<KnownBugTally> KnownBugs { get; init; } = [];
 
@@ -95,11 +98,15 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     public int UncheckedPasses { get; set; }
 
     /// <summary>Whether the suite still needs a test of it: none has passed, and it has attempts left.</summary>
-    public bool IsOwed => !IsUntestable && !IsGivenUp && _passes + UncheckedPasses == 0
+    public bool IsOwed => !IsOptional && !IsUntestable && !IsGivenUp && _passes + UncheckedPasses == 0
         && _attempts < (activity.TestsScale ? FewAttempts : MaxAttempts) && Failures < (activity.TestsScale ? 1 : FewAttempts);
 
     /// <summary>Whether it is owed, and not running.</summary>
     public bool IsWaiting => _running == 0 && IsOwed;
+
+    /// <summary>Whether the search should count the steps of this optional activity. A failure before that would only repeat.</summary>
+    public bool WantsCounting =>
+        IsOptional && Steps.IsEmpty && !IsUntestable && _running == 0 && Failures == 0 && _attempts < FewAttempts;
 
     /// <summary>Whether its part of the suite has not ended, which includes its tests of known bugs.</summary>
     public bool IsUnfinished => IsOwed || (!Steps.IsEmpty && !IsGivenUp && KnownBugs.Any(each => each.IsUnfinished));
@@ -125,6 +132,8 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     {
         var attempt = _countings + Failures;
         var start = attempt < 2 ? StartingState.WithClients(activity) : StartingState.Default;
+        if (activity.Rule is not null && attempt > 0)
+            start = start.With(StartingState.TrialNumber, $"{attempt}"); // The variants and approaches suit different systems.
         if (activity.TestsScale && !NeedsSmallSteps)
         {
             start = StartingState.Default.With(StartingState.Step, $"{Uptime.SearchStepSeconds}")

@@ -60,8 +60,8 @@ public sealed record Episode(Activity Activity, ImmutableArray<FaultAt> Faults)
     {
         var parts = text.Split(':', 2, StringSplitOptions.TrimEntries);
         var head = parts[0].Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        var activity = Activity.All.FirstOrDefault(each => each.Id == head.FirstOrDefault())
-            ?? throw Refusal($"unknown activity '{head.FirstOrDefault()}': choose from {string.Join(", ", Activity.All)}");
+        var activity = Activity.Find(head.FirstOrDefault())
+            ?? throw Refusal($"unknown activity '{head.FirstOrDefault()}': choose from {string.Join(", ", Activity.All)}, rule/NAME");
         var start = StartingState.Parse(activity, head[1..], Refusal);
         if (parts.Length > 1 && !activity.TakesFaults)
             throw Refusal($"{activity.Name} takes no faults");
@@ -90,7 +90,7 @@ public sealed record Episode(Activity Activity, ImmutableArray<FaultAt> Faults)
         FaultAt ParseFault(string words)
         {
             if (words.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not [var name, "at", .. var at] || ParseStep(at) is not { } step)
-                throw Refusal($"'{words.Trim()}' must be a fault at 'message N', 'repeat N', 'disk N', 'sync-write N' or 'end', "
+                throw Refusal($"'{words.Trim()}' must be a fault at 'message N', 'repeat N', 'disk N', 'sync-write N', 'event N' or 'end', "
                     + $"as in '{Example}'");
             var faults = FuzzFault.All.Where(each => each.Steps != StepKind.Move).ToList();
             var fault = faults.Find(each => each.Name == name)
@@ -98,6 +98,8 @@ public sealed record Episode(Activity Activity, ImmutableArray<FaultAt> Faults)
             if (activity.IsRecovery && !fault.Suits(activity))
                 throw Refusal(
                     $"{name} cannot be injected at startup: choose from {string.Join(", ", faults.Where(e => e.Suits(activity)))}");
+            if (step.Kind == StepKind.Event && activity.Rule is null)
+                throw Refusal($"only the scenario of a rule has an '{step}'");
             return fault.Steps.HasFlag(step.Kind) ? new(fault, step) : throw Refusal($"{name} cannot happen at {step}");
         }
 
@@ -143,6 +145,7 @@ public sealed record Episode(Activity Activity, ImmutableArray<FaultAt> Faults)
     private static StepId? ParseStep(string[] words) => words switch
     {
         ["end"] => StepId.End,
+        ["event", var digits] when int.TryParse(digits, CultureInfo.InvariantCulture, out var n) && n > 0 => new StepId(StepKind.Event, n),
         [("message" or "repeat" or "disk" or "sync-write") and var kind, var digits]
             when int.TryParse(digits, CultureInfo.InvariantCulture, out var n) && n > 0 =>
             new StepId(kind is "message" or "repeat" ? StepKind.Message : StepKind.Disk, n)
@@ -201,6 +204,7 @@ public readonly record struct StepId(StepKind Kind, int Number)
     {
         StepKind.Message => $"{(IsRepeat ? "repeat" : "message")} {Number}",
         StepKind.Disk => $"{(IsSyncWrite ? "sync-write" : "disk")} {Number}",
+        StepKind.Event => $"event {Number}",
         StepKind.Move => $"+{Number}",
         _ => "end",
     };
@@ -220,4 +224,7 @@ public enum StepKind
 
     /// <summary>An action of a random fault sequence. Its number says how many bursts are delivered before the next action.</summary>
     Move = 8,
+
+    /// <summary>The moment before a <see cref="ScenarioEvent"/> of a rule's scenario.</summary>
+    Event = 16,
 }

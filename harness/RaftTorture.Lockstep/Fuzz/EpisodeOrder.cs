@@ -33,7 +33,13 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     /// <summary>The same for episodes that need a snapshot, because the writes that cause one are slow on such nodes too.</summary>
     private const double SnapshotShare = 1.0 / 5;
 
+    /// <summary>The first tests of the optional activities get this share of the search. Later they compete with the others.</summary>
+    private const double OptionalShare = 1.0 / 2;
+
     private static readonly FuzzFault PowerCut = FuzzFault.Named("power-cut");
+
+    /// <summary>The faults that erase what a node remembers or change who leads, on which every scenario depends.</summary>
+    private static readonly FuzzFault[] FirstFaults = [PowerCut, FuzzFault.Named("campaign")];
 
     private readonly Dictionary<FuzzFault, (int Episodes, int Failures)> _results = [];
     private SeededRandom _random = random;
@@ -46,6 +52,9 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
 
     private long _spentNs, _restartNs, _snapshotNs;
     private int _episodes;
+
+    /// <summary>The time that was spent before the search began; null until then.</summary>
+    private long? _suiteNs;
 
     /// <returns>Null if no test that the suite still owes fits.</returns>
     /// <remarks>The tests of scale are long, so one runs beside the other activities unless starts are costly. The rest follow.</remarks>
@@ -62,7 +71,12 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     public Episode? Search(EpisodeSlot slot)
     {
         var frugal = WithinShares(slot);
-        return (frugal == slot ? null : ChooseActivity(tallies, frugal)) ?? ChooseActivity(tallies, slot);
+        var optionalNs = tallies.Where(tally => tally.IsOptional).Sum(tally => tally.SpentNs);
+        var isOptionalDue = optionalNs <= OptionalShare * (_spentNs - (_suiteNs ??= _spentNs));
+        return (isOptionalDue ? ChooseOptional(frugal) : null)
+            ?? (frugal == slot ? null : ChooseActivity(tallies, frugal))
+            ?? ChooseActivity(tallies, slot)
+            ?? ChooseOptional(slot);
     }
 
     /// <summary>Chooses a test of a known bug, or counts its steps. With cheap starts, what needs a new cluster comes first.</summary>
@@ -95,6 +109,34 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
             var (episodes, failures) = _results.GetValueOrDefault(fault);
             _results[fault] = (episodes + 1, failures + (hasFailed ? 1 : 0));
         }
+    }
+
+    /// <summary>
+    /// Takes the optional activities in their order. It counts the steps of one, and then injects each of the <see cref="FirstFaults"/> at
+    /// all events of each node.
+    /// </summary>
+    private Episode? ChooseOptional(EpisodeSlot slot)
+    {
+        var fitting = tallies.Where(tally => tally is { IsOptional: true, IsGivenUp: false })
+            .Where(tally => slot.Fits(tally.Activity) && slot.HasSize(tally.Activity.MinNodes));
+        foreach (var tally in fitting)
+        {
+            if ((tally.WantsCounting ? CreateCounting(tally, slot) : CreateFirstTest(tally, slot)) is { } episode)
+                return tally.WithRoles(episode);
+        }
+
+        return null;
+    }
+
+    private static Episode? CreateFirstTest(ActivityTally tally, EpisodeSlot slot)
+    {
+        var tests =
+            from kind in FirstFaults.Where(slot.Allows)
+            from same in tally.Classes.Where(each => each.IsUntried).GroupBy(each => each.Start)
+            let faults = same.SelectMany(each => each.Instances).Where(each => each.Kind == kind && each.Step.Kind == StepKind.Event)
+            where faults.Any()
+            select new Episode(tally.Activity, [.. faults.OrderBy(each => each.Step.Number).Take(MaxFaults)]) { Start = same.Key };
+        return tests.FirstOrDefault();
     }
 
     private Episode? ChooseTestOfScale(EpisodeSlot slot)
@@ -200,7 +242,14 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         // The first fault of a random sequence waits for a step number, and early numbers vary least.
         var first = _random.Shuffle(_random.Pick(classes).Instances.Where(Fits)).MinBy(each => each.Step.Number)! with { Target = null };
         var episode = WithStart(activity, [first, .. Walk.CreateRandom(activity, possible, 1 + _random.Below(4), ref _random)], slot);
-        return episode with { Start = new([.. tally.Classes[0].Start.Settings, .. episode.Start.Settings]) };
+        var start = new StartingState([.. tally.Classes[0].Start.Settings, .. episode.Start.Settings]);
+        if (activity.Rule is { } rule)
+        {
+            start = start.With(StartingState.TrialNumber, $"{_random.Pick(rule.FirstTests)}")
+                .With(StartingState.NodeNumber, $"{1 + _random.Below(rule.NodeCount)}");
+        }
+
+        return episode with { Start = start };
 
         bool Fits(FaultAt fault) => fitting.Contains(fault.Kind.Name);
 

@@ -65,6 +65,9 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     public StartingState Start => episode.Start;
 
+    /// <summary>All nodes in their roles at the start of the episode.</summary>
+    public Member[] Nodes => nodes;
+
     /// <summary>The node that has this role at the start of the episode.</summary>
     public Member Leader => nodes[0];
 
@@ -190,7 +193,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         HoldDisk(DiskHold.None);
         var isComplete = !IsOver && isDone();
         if (isComplete)
-            Reach(StepId.End, 0, "The activity completes");
+            Reach(Describe(StepId.End), "The activity completes");
         var error = c.Clients.LastCommand == earlierCommand ? "" : Clients.ErrorOf(c.Clients.LastCommand);
         SetupFailedException.Require(isComplete || IsDisturbed, $"the activity '{beginning}' did not complete{error}");
         if (_beginning is not null)
@@ -216,6 +219,26 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
             drive(until);
             isDone = true;
         }, countsMessages: false);
+    }
+
+    /// <summary>Like <see cref="RunActivity"/>, for the scenario of a rule. It goes on after its faults for as long as it can.</summary>
+    /// <exception cref="SetupFailedException">The scenario has thrown it.</exception>
+    public void RunScenario(Member node, Member peer, Action scenario)
+    {
+        try
+        {
+            RunActivity(node, peer, $"The steps of the scenario are those of {node}", () => true, _ =>
+            {
+                c.AddToTimeline($"{_beginning}.");
+                _beginning = null;
+                scenario();
+            });
+        }
+        catch (SetupFailedException)
+        {
+            HoldDisk(DiskHold.None);
+            throw;
+        }
     }
 
     /// <summary>Completes an activity that has no steps.</summary>
@@ -295,8 +318,19 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
                 return; // A request has led to a disk call, and the fault at that call has ended the connection.
             Burst = burst;
             BeforeEachMessage?.Invoke();
-            Reach(step, burst.Bytes, $"{burst.Bytes:N0} bytes are in flight from {burst.From} to {burst.To}");
+            Reach(Describe(step, burst.Bytes), $"{burst.Bytes:N0} bytes are in flight from {burst.From} to {burst.To}");
         }
+    }
+
+    public void BeforeEvent(ScenarioEvent kind)
+    {
+        if (Activity.Rule is null || _isInjecting)
+            return;
+        Burst = null;
+        if (NextStep(new(StepKind.Event, 0)) is { } step)
+            Reach(Describe(step, kind: kind), $"The scenario is before its next {$"{kind}".ToLowerInvariant()}");
+        if (kind == ScenarioEvent.Read && IsDisturbed)
+            RuleActivity.CatchUpDeposed(c);
     }
 
     /// <summary>Releases blocked disk calls at once, so that a node waits for its disk only during a fault.</summary>
@@ -320,7 +354,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
                     return false;
                 if (!step.IsSyncWrite)
                     _silentLinks.UnionWith([(Node.Name, Peer.Name), (Peer.Name, Node.Name)]);
-                Reach(step, 0, $"{Node} is about to call {call}", call);
+                Reach(Describe(step, call: call), $"{Node} is about to call {call}");
                 if (stepped.HeldDiskCall(Node.Name) is null || c.Disks.IsStalled(Node))
                     break;
                 if (Hold == DiskHold.CallsAndWrites)
@@ -348,19 +382,20 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         ? series with { Number = count + 1 }
         : null;
 
-    private SeenStep Describe(StepId step, int bytes = 0, DiskCall? call = null) =>
-        new SeenStep(step, bytes, call) { IsIncoming = step.Kind == StepKind.Message && Burst!.To == Node.Name }
+    private SeenStep Describe(StepId step, int bytes = 0, DiskCall? call = null, ScenarioEvent? kind = null) =>
+        new SeenStep(step, bytes, call) { IsIncoming = step.Kind == StepKind.Message && Burst!.To == Node.Name, Event = kind }
             .After(Steps, Load.IsSending, Injected.LastOrDefault()?.Step);
 
-    private void Reach(StepId step, int bytes, string moment, DiskCall? call = null)
+    private void Reach(SeenStep seen, string moment)
     {
-        Steps.Add(Describe(step, bytes, call));
+        var step = seen.Step;
+        Steps.Add(seen);
 
         // Read the statuses now. A re-elected leader must be seen to step down first, or its claim stays doubtful and the activity never
         // ends.
         if (step.Kind == StepKind.Message && !IsDisturbed)
             _ = (Node.Status, Peer.Status);
-        if (_due.Take(Steps[^1]) is not [_, ..] due)
+        if (_due.Take(seen) is not [_, ..] due)
             return;
         c.AddToTimeline($"{(_beginning is null ? "" : $"{_beginning}. ")}{moment} (step '{step}').");
         (_beginning, _isInjecting) = (null, true);

@@ -12,7 +12,7 @@ internal sealed class EpisodeSearch
     /// </summary>
     private const int EpisodesOfTrial = 3 * EpisodeTrial.EpisodesOfRound;
 
-    /// <summary>One trial in this many has four nodes. It has only one round, because few faults need them.</summary>
+    /// <summary>One trial in this many has four or five nodes. It has only one round, because few faults need them.</summary>
     private const int LargeOneIn = 5;
 
     /// <summary>Clusters of more than three nodes are given up after this many failed setups without a success.</summary>
@@ -31,16 +31,19 @@ internal sealed class EpisodeSearch
     /// <param name="tried">The episodes that earlier searches have tried.</param>
     /// <param name="memory">What is known about each activity, by its id; null for nothing.</param>
     /// <param name="knownBugs">The tests to run first; null for none.</param>
+    /// <param name="optional">The activities that only the search runs, the most promising first; null for none.</param>
     public EpisodeSearch(
         IEnumerable<Activity> activities, long seed, IEnumerable<string>? tried = null,
-        IReadOnlyDictionary<string, ActivityMemory>? memory = null, IEnumerable<KnownBugTest>? knownBugs = null)
+        IReadOnlyDictionary<string, ActivityMemory>? memory = null, IEnumerable<KnownBugTest>? knownBugs = null,
+        IEnumerable<Activity>? optional = null)
     {
         var (earlier, known) = ((tried ?? []).ToHashSet(), (knownBugs ?? []).ToLookup(test => test.Activity));
         Tallies =
         [
-            .. from activity in activities
+            .. from activity in activities.Union(optional ?? [])
                select new ActivityTally(activity, earlier)
                {
+                   IsOptional = !activities.Contains(activity),
                    KnownBugs = [.. known[activity].Select(test => new KnownBugTally(test))],
                    Memory = memory?.GetValueOrDefault(activity.Id) ?? ActivityMemory.None,
                },
@@ -75,7 +78,8 @@ internal sealed class EpisodeSearch
     {
         var isLargeWaiting = Tallies.Any(tally => tally is { IsWaiting: true, Activity.MinNodes: > Episode.NodeCount });
         var isLarge = ++_trials % LargeOneIn == 0 || (_trials > LargeOneIn && _trials % 2 == 1 && isLargeWaiting);
-        int?[] sizes = WhyNoBystander is not null ? [3] : HasFixedSize ? [null] : isLarge ? [4, 3] : [3, 4];
+        int?[] large = _trials / LargeOneIn % 2 == 0 ? [5, 4] : [4, 5];
+        int?[] sizes = WhyNoBystander is not null ? [3] : HasFixedSize ? [null] : isLarge ? [.. large, 3] : [3, .. large];
 
         var slots = sizes.Select(nodes => SlotFor(nodes) with { HasCostlyStarts = hasCostlyStarts });
         var first = _order.ChooseKnownBugTest(NewSlot with { HasCostlyStarts = hasCostlyStarts })
@@ -195,7 +199,7 @@ internal sealed class EpisodeSearch
     /// <summary>Gives up clusters of four nodes if they keep failing to start, because each attempt costs a cluster.</summary>
     private void NoteSize(EpisodeBatch batch, IReadOnlyList<EpisodeOutcome> outcomes, bool isExcused)
     {
-        if (HasFixedSize || batch.Episodes[0].MinNodes == Episode.NodeCount || isExcused)
+        if (HasFixedSize || batch.Episodes[0] is { MinNodes: Episode.NodeCount } or { Activity.Rule: not null } || isExcused)
             return;
         _failedLargeTrials = outcomes.Any(outcome => !outcome.Steps.IsEmpty || outcome.LacksPrerequisite) ? null : _failedLargeTrials + 1;
         if (_failedLargeTrials < MaxFailedLargeTrials || _failedLargeTrials is null)

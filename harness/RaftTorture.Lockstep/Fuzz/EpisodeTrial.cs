@@ -204,9 +204,10 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
         var c = Conductor;
         var impossible = episode.Faults.Select(each => each.Kind).FirstOrDefault(fault => !fault.IsPossible(c.Abilities));
         var hasFailed = c.Profile.CommandNs.GetValueOrDefault(Commands.Remove, 0) is null;
+        var needsExactSize = episode.Activity is { HasOneVoter: true } or { Rule: not null };
         return episode.Activity.WhyUntestable(c.Abilities, c.Profile)
             ?? (episode.MinNodes > Math.Min(c.All.Length, c.Abilities.Voters ?? int.MaxValue) ? $"needs {episode.MinNodes} voters"
-            : episode.Activity.HasOneVoter && c.All.Length > Episode.NodeCount ? $"needs {Episode.NodeCount} nodes, not {c.All.Length}"
+            : needsExactSize && c.All.Length > episode.Activity.MinNodes ? $"needs {episode.Activity.MinNodes} nodes, not {c.All.Length}"
             : impossible is { NeedsPowerCut: true } && c.Abilities.WhyNoPowerCut is { } why
                 ? $"needs a power cut, but {WorldCatalog.WithoutAdviceToOmit(why)}"
             : impossible is not null ? $"{impossible} needs restarts or a command under 'operator' that this system lacks"

@@ -20,9 +20,9 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
     /// <summary>All faults. <see cref="EpisodeRun"/> defines the node, the peer and the bystander that they hit.</summary>
     public static ImmutableArray<FuzzFault> All { get; } =
     [
-        new("power-cut", Disk | Message | End | Move, PowerCut, CrashClass) { Inject = run => Restart(run, run.Node) },
+        new("power-cut", Disk | Message | Event | End | Move, PowerCut, CrashClass) { Inject = run => Restart(run, run.Node) },
         new("lost", Message | Move, NetworkFault, LossClass) { Inject = Lose, NeedsBurst = true },
-        new("cut-off", Message | Move, NetworkFault, LossClass) { Inject = run => CutOff(run, run.Node), IsolatesNode = true },
+        new("cut-off", Message | Event | Move, NetworkFault, LossClass) { Inject = run => CutOff(run, run.Node), IsolatesNode = true },
         new("slow-disk", Disk, StalledFsync, StallClass) { Inject = SlowDisk },
         new("half-delivered", Message | Move, NetworkFault, LossClass)
         {
@@ -40,12 +40,12 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         new("give-up", Message, NetworkFault, LossClass) { Inject = GiveUp, ComesLast = true },
 
         // These start a second activity, and do not wait for it.
-        new("snapshot", Disk | Message | Move, Snapshot, OperationClass) { Inject = StartSnapshot },
-        new("transfer", Disk | Message | Move, LeadershipTransfer, OperationClass)
+        new("snapshot", Disk | Message | Event | Move, Snapshot, OperationClass) { Inject = StartSnapshot },
+        new("transfer", Disk | Message | Event | Move, LeadershipTransfer, OperationClass)
         {
             Inject = StartTransfer, NeedsLeader = true, RaisesTerm = true,
         },
-        new("compaction", Message | Move, SnapshotInstall, CompactionClass)
+        new("compaction", Message | Event | Move, SnapshotInstall, CompactionClass)
         {
             Inject = run => Compact(run, run.Node), NeedsLeader = true, NeedsSnapshots = true,
         },
@@ -122,7 +122,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         {
             Inject = run => Seen(OverlappingFaults.SendSnapshot(run)), Lasts = true, NeedsLeader = true, NeedsSnapshots = true,
         },
-        new("campaign", Message, NetworkFault, LeaderClass)
+        new("campaign", Message | Event, NetworkFault, LeaderClass)
         {
             Inject = run => Seen(OverlappingFaults.Campaign(run)), NeedsLeader = true, BreaksLargeMessages = true,
         },
@@ -222,6 +222,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
     {
         { IsWalk: true } => Steps.HasFlag(Move),
         { IsRecovery: true } => Restarts && Steps.HasFlag(Disk) && !HitsAll, // Only a restart completes a start that was interrupted.
+        { Rule: not null } when Command == Commands.Remove || MinNodes > Episode.NodeCount => false, // Each node has its role.
         _ when Class == LateClass => LateMessages.HasNext(activity),
         { IsElection: true } when NeedsLeader => false,
         { Command: Commands.Remove } => MinNodes <= activity.MinNodes && (Command != Commands.Remove || MinNodes > Episode.NodeCount),

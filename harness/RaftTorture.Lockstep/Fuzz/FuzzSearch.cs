@@ -62,7 +62,7 @@ internal sealed class FuzzSearch(
     public Triage Triage { get; } = new(knownIds ?? []) { HasBaseline = compared is not null };
 
     public override Ledger Ledger => new([
-        .. episodes.Tallies.Where(tally => tally.IsUntestable || tally.Episodes == 0).Select(tally => new TestResult(
+        .. episodes.Tallies.Where(tally => !tally.IsOptional && (tally.IsUntestable || tally.Episodes == 0)).Select(tally => new TestResult(
             tally.Activity.Id,
             tally.IsUntestable ? new TrialOutcome.MissingPrerequisite(tally.WhyNot!) : new TrialOutcome.NotTriggered("it had no trial"))),
         .. _counts.Select(each => each.Key with { Count = each.Value }),
@@ -417,7 +417,7 @@ internal sealed class FuzzSearch(
         {
             { IsInconclusive: true } => new TrialOutcome.Inconclusive($"{text}: {outcome.WhyNot}"),
             { WhyNot: { } why } => new TrialOutcome.NotTriggered(why),
-            _ => new TrialOutcome.Passed(CountsForSubject: episode.IsTest),
+            _ => new TrialOutcome.Passed(CountsForSubject: episode.IsTest || IsOptional(episode)),
         }));
         if (outcome.WhyNot is null)
             _inconclusive.Remove(text);
@@ -453,17 +453,24 @@ internal sealed class FuzzSearch(
     private void RecordChecks(Episode episode, IEnumerable<TrialOutcome> outcomes)
     {
         foreach (var outcome in outcomes.Where(each => each is not TrialOutcome.Checked(var check) || _completed.Add(check)))
-            Record(new TestResult(SubjectOf(episode), outcome.WithCommand($"fuzz --episode '{episode}'")));
+            Record(new TestResult(SubjectOf(episode, outcome), outcome.WithCommand($"fuzz --episode '{episode}'")));
     }
 
     private TestResult EntryOf(Episode episode, TrialOutcome outcome) =>
-        new(SubjectOf(episode), outcome) { Trial = _inconclusive.ContainsKey($"{episode}") ? $"{episode}" : "" };
+        new(SubjectOf(episode, outcome), outcome) { Trial = _inconclusive.ContainsKey($"{episode}") ? $"{episode}" : "" };
 
     /// <summary>
     /// Returns the ledger subject of an episode. A replay or a shrunk failure can have an activity that the search was not asked to test.
     /// </summary>
-    private string SubjectOf(Episode episode) =>
-        episodes.Tallies.Any(tally => tally.Activity == episode.Activity) ? episode.Activity.Id : Ledger.WholeMethod;
+    /// <remarks>An optional activity becomes a subject only with a result, because an undecided subject is a gap.</remarks>
+    private string SubjectOf(Episode episode, TrialOutcome outcome)
+    {
+        var isResult = outcome is TrialOutcome.Passed or TrialOutcome.Failed or TrialOutcome.Inconclusive;
+        var isSubject = episodes.Tallies.Any(tally => tally.Activity == episode.Activity && (isResult || !tally.IsOptional));
+        return isSubject ? episode.Activity.Id : Ledger.WholeMethod;
+    }
+
+    private bool IsOptional(Episode episode) => episodes.Tallies.Any(tally => tally.IsOptional && tally.Activity == episode.Activity);
 
     private sealed record EndedTrial(
         string Name, EpisodeBatch Batch, TrialEnd End, List<EpisodeOutcome> Outcomes, EpisodeFailure[] Failures)

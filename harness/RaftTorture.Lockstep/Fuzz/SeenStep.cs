@@ -20,6 +20,10 @@ internal sealed partial record SeenStep(StepId Step, int Bytes = 0, DiskCall? Ca
     [JsonInclude]
     public bool IsLarge { get; private init; }
 
+    /// <summary>What a rule's scenario is about to do; null for any other step.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ScenarioEvent? Event { get; init; }
+
     /// <summary>What led to the step, such as the previous disk call. For example, an fsync has another purpose after a rename.</summary>
     [JsonInclude]
     public string Context { get; private init; } = "";
@@ -33,6 +37,7 @@ internal sealed partial record SeenStep(StepId Step, int Bytes = 0, DiskCall? Ca
     {
         StepKind.Disk => $"{Call!.Name} {_file}",
         StepKind.Message => $"{(IsLarge ? "large" : "small")} message {(IsIncoming ? "in" : "out")}",
+        StepKind.Event => $"{Event}".ToLowerInvariant(),
         _ => $"{Step}",
     };
 

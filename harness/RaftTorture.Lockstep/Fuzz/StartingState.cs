@@ -25,6 +25,9 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     /// <summary>The setting for <see cref="TailBytes"/>.</summary>
     public const string TailValues = "tail-values";
 
+    /// <summary>The settings for <see cref="Trial"/> and <see cref="Node"/>.</summary>
+    public const string TrialNumber = "trial", NodeNumber = "node";
+
     public const int MaxEntries = 2000;
 
     private const int DefaultTail = 5, DefaultMib = 10;
@@ -68,6 +71,10 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
             "The size in bytes of the last eight conflicting values."),
         new(Failures, ActivitySettings.Failures, Min: 1, MaxRandom: 0, Max: 100_000,
             "The number of failed calls or writes. Default: 300 calls, or 600 writes (32 with a client program)."),
+        new(TrialNumber, ActivitySettings.Scenario, Min: 0, MaxRandom: 0, Max: 9999,
+            "The variant of the scenario, as with `rules --trial`. Default: 0."),
+        new(NodeNumber, ActivitySettings.Scenario, Min: 1, MaxRandom: 0, Max: 5,
+            "The node that has the steps. The first leader is 1. Default: 2."),
     ];
 
     /// <summary>
@@ -82,6 +89,12 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     public int TailBytes => Number(TailValues) ?? 0;
 
     public int? FailureCount => Number(Failures);
+
+    /// <inheritdoc cref="RuleTest.Number"/>
+    public int Trial => Number(TrialNumber) ?? 0;
+
+    /// <summary>Which node of a rule's scenario has the steps, from 1.</summary>
+    public int Node => Number(NodeNumber) ?? 2;
 
     public bool HasTail => Number("tail") is not null;
 
@@ -111,7 +124,7 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     public int ClientRounds => Number(Load) ?? 0;
 
     /// <summary>Whether logs, values and nodes are as in the default start of the activity.</summary>
-    public bool HasDefaultData => Settings.All(each => each.Name is Load or Swap or Step or Failures);
+    public bool HasDefaultData => Settings.All(each => each.Name is Load or Swap or Step or Failures or TrialNumber or NodeNumber);
 
     public CrashLimit WorstCrash => Text(Crash) is { } limit ? (CrashLimit)Array.IndexOf(CrashLimits, limit) : CrashLimit.Any;
 
@@ -227,6 +240,7 @@ internal enum ActivitySettings
     ClientLoad = 1 << 10,
     EarlierEvents = 1 << 11,
     Failures = 1 << 12,
+    Scenario = 1 << 13,
 
     Basic = Swap | EarlierEvents,
     Usual = Basic | Lag | Values | Buffers | ClientLoad,

@@ -13,7 +13,7 @@ internal static class ClientScenarios
     /// <summary>
     /// A new leader has an acknowledged entry but does not know yet that it is committed. Its only reachable follower lacks the entry.
     /// </summary>
-    public static void FirstRead(RuleTrial trial)
+    public static void FirstRead(RuleRun trial)
     {
         var (c, old, successor, voter) = trial;
         var key = c.Commit(old, [successor]).Operation.Key;
@@ -56,7 +56,7 @@ internal static class ClientScenarios
     /// <summary>
     /// Reads from a deposed leader after a pause, after a partition, or just before late replies to its heartbeats arrive.
     /// </summary>
-    public static void DeposedRead(RuleTrial trial)
+    public static void DeposedRead(RuleRun trial)
     {
         var (c, old, successor, voter) = trial;
         if (trial.Extra == ExtraVariant.OpenFollowerRead)
@@ -88,6 +88,8 @@ internal static class ClientScenarios
                 : "Its followers answer a heartbeat, but their replies are delayed.");
         }
 
+        if (hasLease && !hasLateReplies)
+            RenewLeaseWithout(c, old, successor);
         var key = Depose(trial, successor, [voter], hasLateReplies && !hasLease ? null : isPause);
         if (!trial.TakesDecisiveAction)
             return;
@@ -106,7 +108,7 @@ internal static class ClientScenarios
     }
 
     /// <summary>In a cluster of five, a deposed leader that still reaches one follower receives a read.</summary>
-    public static void ReadQuorum(RuleTrial trial)
+    public static void ReadQuorum(RuleRun trial)
     {
         var (c, old, companion, successor) = trial;
         var hasLease = ReadAsLeader(trial, [companion, successor]);
@@ -118,7 +120,7 @@ internal static class ClientScenarios
     /// A deposed leader has pending writes. Its successor commits the first, and overwrites the others with its own entries. The deposed
     /// leader learns what was committed at those indexes either as a follower, or only when it leads again.
     /// </summary>
-    public static void DeposedAnswer(RuleTrial trial)
+    public static void DeposedAnswer(RuleRun trial)
     {
         var (c, old, successor, voter) = trial;
         var (isQueueLost, leadsAgain) = trial.Variant((false, false), (true, false), (true, true));
@@ -166,7 +168,7 @@ internal static class ClientScenarios
     }
 
     /// <summary>A deposed leader hears its successor on one connection, while a client is in the middle of a write.</summary>
-    public static void DeposedAppend(RuleTrial trial)
+    public static void DeposedAppend(RuleRun trial)
     {
         var (c, old, successor, voter) = trial;
         c.Commit(old, [successor, voter]); // This makes a client program connect, so that its next bytes are the request.
@@ -204,7 +206,7 @@ internal static class ClientScenarios
     /// A follower retries a read that the leader has confirmed with it, and the other follower's reply to that round is delayed. Both reach
     /// the deposed leader after a new read. If the retry has the id of its first attempt, the old reply confirms both reads.
     /// </summary>
-    private static void ReadBeforeLateRetry(RuleTrial trial)
+    private static void ReadBeforeLateRetry(RuleRun trial)
     {
         var (c, old, successor, voter) = trial;
         var first = c.Clients.Read(voter, UnreadKey);
@@ -240,7 +242,7 @@ internal static class ClientScenarios
     /// second read shares the reply to the first, it misses that write.
     /// </summary>
     /// <remarks>No leader is deposed, so a failure is not blamed on the rule.</remarks>
-    private static void OverlapReadsAtFollower(RuleTrial trial)
+    private static void OverlapReadsAtFollower(RuleRun trial)
     {
         var (c, leader, follower, third) = trial;
         var control = c.Clients.Read(follower, UnreadKey); // It also opens the connection that reads use.
@@ -274,7 +276,7 @@ internal static class ClientScenarios
     /// Tests <see cref="FirstRead"/> on a system whose status does not show the moment of the win. The successor gets a read after every
     /// step from the vote to its first commit.
     /// </summary>
-    private static void ReadDuringElection(RuleTrial trial, string key, long? committed)
+    private static void ReadDuringElection(RuleRun trial, string key, long? committed)
     {
         var (c, old, successor, voter) = trial;
         var (reads, step) = (new List<(Request Read, long? Applied)>(), 0);
@@ -313,7 +315,7 @@ internal static class ClientScenarios
 
     /// <summary>Runs the control experiment of the read rules: the first leader must answer a read while it reaches a majority.</summary>
     /// <returns>Whether the leader then answers another read without contacting a follower, which a lease allows.</returns>
-    private static bool ReadAsLeader(RuleTrial trial, Member[] followers)
+    private static bool ReadAsLeader(RuleRun trial, Member[] followers)
     {
         var (c, leader) = (trial.Conductor, trial.Nodes[0]);
         c.Drive(leader, c.Others(leader), () => false, elections: 0.3); // A lease may begin only with a heartbeat.
@@ -329,13 +331,23 @@ internal static class ClientScenarios
     }
 
     /// <summary>
+    /// Cuts a follower off for as long as it needs to time out. Otherwise the lease would expire during that timeout, and would never
+    /// depend on the promise of the voter.
+    /// </summary>
+    private static void RenewLeaseWithout(Conductor c, Member leader, Member absent)
+    {
+        c.Drive(leader, c.Others(leader, absent), () => false);
+        c.AddToTimeline($"For an election timeout, {leader} can reach only {Names(c.Others(leader, absent))}.");
+    }
+
+    /// <summary>
     /// The other nodes elect a successor and commit a write while the first leader is isolated. Then its clock catches up.
     /// </summary>
     /// <param name="isPause">
     /// True makes the old leader's clock jump, and false lets it run. Null freezes it, which is safe only for a leader without a lease.
     /// </param>
     /// <returns>The key of that write.</returns>
-    private static string Depose(RuleTrial trial, Member successor, Member[] voters, bool? isPause)
+    private static string Depose(RuleRun trial, Member successor, Member[] voters, bool? isPause)
     {
         var (c, old) = (trial.Conductor, trial.Nodes[0]);
         c.Elect(successor, voters);
@@ -350,7 +362,7 @@ internal static class ClientScenarios
     }
 
     /// <param name="companions">The followers that the old leader still reaches.</param>
-    private static void AwaitAnswer(RuleTrial trial, Request read, Member[] companions, string meanwhile = "")
+    private static void AwaitAnswer(RuleRun trial, Request read, Member[] companions, string meanwhile = "")
     {
         var (c, old, key) = (trial.Conductor, trial.Nodes[0], read.Operation.Key);
         var replies = companions.Select(old.CountFrom).ToArray();

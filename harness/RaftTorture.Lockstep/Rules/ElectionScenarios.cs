@@ -8,7 +8,7 @@ internal static class ElectionScenarios
 {
     /// <summary>A candidate lacks a committed entry. Its log is shorter than the voter's, or longer but older.</summary>
     /// <remarks>A node that demands both a later term and a longer log is safe, but then neither of the two can ever win.</remarks>
-    public static void UpToDate(RuleTrial trial)
+    public static void UpToDate(RuleRun trial)
     {
         var (c, leader, candidate, voter) = trial;
         var isLonger = trial.Variant(false, true);
@@ -62,7 +62,7 @@ internal static class ElectionScenarios
 
     /// <summary>Four nodes are split in half, and the half without the leader tries to elect another.</summary>
     /// <remarks>A commit by two of four nodes is safe as long as every election needs three.</remarks>
-    public static void Majority(RuleTrial trial)
+    public static void Majority(RuleRun trial)
     {
         var (c, leader, follower, candidate) = trial;
         var voter = trial.Nodes[3];
@@ -82,14 +82,14 @@ internal static class ElectionScenarios
         trial.Control(c.TryElect(candidate, [voter, follower]), "it wins with the votes of two peers");
     }
 
-    public static void OldLeader(RuleTrial trial) => ReturnOfOldLeader(trial, returns: trial.TakesDecisiveAction, restarts: false);
+    public static void OldLeader(RuleRun trial) => ReturnOfOldLeader(trial, returns: trial.TakesDecisiveAction, restarts: false);
 
-    public static void DurableTerm(RuleTrial trial) => ReturnOfOldLeader(trial, returns: true, restarts: trial.TakesDecisiveAction);
+    public static void DurableTerm(RuleRun trial) => ReturnOfOldLeader(trial, returns: true, restarts: trial.TakesDecisiveAction);
 
     /// <summary>
     /// A deposed leader sends entries to a node that has voted for its successor, and may already have the successor's entries.
     /// </summary>
-    private static void ReturnOfOldLeader(RuleTrial trial, bool returns, bool restarts)
+    private static void ReturnOfOldLeader(RuleRun trial, bool returns, bool restarts)
     {
         var (c, old, successor, voter) = trial;
         var hasEntries = trial.Variant(false, true);
@@ -123,7 +123,7 @@ internal static class ElectionScenarios
             c.Network.Withhold(successor, [old]); // The old leader needs one open link until the voter has connected again.
         c.Network.Lose([successor], c.All);
         if (restarts)
-            c.Processes.Restart(voter);
+            trial.Restart(voter);
         if (delayed.Length > 0)
         {
             c.Exchange(old, [voter]);

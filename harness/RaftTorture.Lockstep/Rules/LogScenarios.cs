@@ -18,7 +18,7 @@ internal static class LogScenarios
     /// <summary>
     /// A new leader's first AppendEntries has a prevLogIndex that points into the conflicting entries of a deposed leader.
     /// </summary>
-    public static void PreviousEntry(RuleTrial trial)
+    public static void PreviousEntry(RuleRun trial)
     {
         var (c, old, second, third) = trial;
         var bytes = trial.Extra == ExtraVariant.LargeEntries ? 60 * LargeBytes : 0;
@@ -41,7 +41,7 @@ internal static class LogScenarios
     /// A follower may close an old connection when it accepts a new one. The second variant therefore delays a connection that the follower
     /// has not seen yet.
     /// </remarks>
-    public static void LateRequest(RuleTrial trial)
+    public static void LateRequest(RuleRun trial)
     {
         var (c, leader, follower, third) = trial;
         var bytes = c.Clients.MarkedBytes;
@@ -69,7 +69,7 @@ internal static class LogScenarios
     /// A deposed leader receives a commit index that points into its conflicting entries, in a heartbeat or in an AppendEntries that ends
     /// before them.
     /// </summary>
-    public static void FollowerCommit(RuleTrial trial)
+    public static void FollowerCommit(RuleRun trial)
     {
         var (c, old, successor, voter) = trial;
         var (common, connection, leaders) = trial.Variant((8, 0, 1), (8, 1, 1), (ManyEntries, 0, 1), (ManyEntries, 0, 2));
@@ -79,7 +79,7 @@ internal static class LogScenarios
         c.AddToTimeline($"All logs have these {common + 1} entries.");
         WriteConflict(trial, old, 8);
         if (leaders > 1 && c.Abilities.WhyNoRestart is null)
-            c.Processes.Restart(old); // It forgets its commit index, so a leader may back up by more entries than fit in one request.
+            trial.Restart(old); // It forgets its commit index, so a leader may back up by more entries than fit in one request.
         c.Elect(successor, voter);
         c.Commit(successor, [voter], 2);
         if (leaders > 1)
@@ -115,7 +115,7 @@ internal static class LogScenarios
     /// Entries from an old term reach a majority, and are then overwritten. If leaders append a no-op entry, this needs more old entries
     /// than fit into one message.
     /// </summary>
-    public static void Figure8(RuleTrial trial)
+    public static void Figure8(RuleRun trial)
     {
         var (c, first, rival, voter) = trial;
         var (count, bytes) = trial.Variant(
@@ -173,7 +173,7 @@ internal static class LogScenarios
     /// An acknowledgement of overwritten entries reaches their leader in a later term. This needs five nodes, because two copies of three
     /// could not be overwritten.
     /// </summary>
-    public static void OldReply(RuleTrial trial)
+    public static void OldReply(RuleRun trial)
     {
         var (c, leader, late, successor) = trial;
         var (fourth, fifth, committed) = (trial.Nodes[3], trial.Nodes[4], leader.Applied);
@@ -228,7 +228,7 @@ internal static class LogScenarios
     /// Two nodes have an entry, and the fsync of one stalls or fails. That node loses power as soon as the entry is acknowledged, and the
     /// other one is isolated.
     /// </summary>
-    public static void DurableEntry(RuleTrial trial)
+    public static void DurableEntry(RuleRun trial)
     {
         var (c, leader, follower, third) = trial;
         var isResent = trial.Extra is not null;
@@ -247,7 +247,7 @@ internal static class LogScenarios
         c.Network.Lose([leader], [third]);
         trial.BeginTest();
         if (trial.TakesDecisiveAction)
-            c.Processes.Restart(victim, fails ? PowerTail.Metadata : PowerTail.Lost);
+            trial.Restart(victim, fails ? PowerTail.Metadata : PowerTail.Lost);
         c.Disks.ResumeFsyncs();
         c.Network.Lose([other], c.All);
         var (successor, voter) = c.TryElect(victim, [third]) ? (victim, third) : (third, victim);
@@ -264,7 +264,7 @@ internal static class LogScenarios
     }
 
     /// <summary>Gives a leader entries that will conflict with those of its successor, unless this is the baseline.</summary>
-    internal static void WriteConflict(RuleTrial trial, Member leader, int count, int bytes = 0)
+    internal static void WriteConflict(RuleRun trial, Member leader, int count, int bytes = 0)
     {
         if (!trial.TakesDecisiveAction)
             return;
@@ -275,7 +275,7 @@ internal static class LogScenarios
     /// <summary>
     /// Isolates the leader and delivers its delayed burst. The follower is then elected by the node that lacks the last entries.
     /// </summary>
-    internal static void ReleaseLate(RuleTrial trial, Burst late, string what)
+    internal static void ReleaseLate(RuleRun trial, Burst late, string what)
     {
         var (c, leader, follower, third) = trial;
         c.Network.Lose([leader], [follower, third]);
@@ -350,7 +350,7 @@ internal static class LogScenarios
     }
 
     /// <returns>Whether the write was seen to wait for the fsync.</returns>
-    private static bool WriteWhileFsyncStalls(RuleTrial trial, Member victim)
+    private static bool WriteWhileFsyncStalls(RuleRun trial, Member victim)
     {
         var (c, leader, follower, _) = trial;
         c.Disks.StallFsyncs(victim);
@@ -379,7 +379,7 @@ internal static class LogScenarios
     /// In a long stall it may also give up waiting for its disk.
     /// </summary>
     /// <returns>Whether a client saw the write committed during the stall. Otherwise the stall has ended.</returns>
-    private static bool IsCommittedDuringStall(RuleTrial trial, Member victim)
+    private static bool IsCommittedDuringStall(RuleRun trial, Member victim)
     {
         var (c, leader, follower, _) = trial;
         var isLong = trial.Extra != ExtraVariant.ResentEntry;
@@ -415,7 +415,7 @@ internal static class LogScenarios
     /// Writes while the victim's fsyncs fail. An acknowledgement is not yet a bug, because the node may have written the entry again.
     /// </summary>
     /// <returns>Whether an fsync was seen to fail or to stall.</returns>
-    private static bool WriteWhileFsyncFails(RuleTrial trial, Member victim)
+    private static bool WriteWhileFsyncFails(RuleRun trial, Member victim)
     {
         var (c, leader, follower, _) = trial;
         Request write = null!;
@@ -436,7 +436,7 @@ internal static class LogScenarios
         return true;
     }
 
-    private static Request WriteUntilFsync(RuleTrial trial, Member victim, Func<bool> hasFsyncBegun)
+    private static Request WriteUntilFsync(RuleRun trial, Member victim, Func<bool> hasFsyncBegun)
     {
         var (c, leader, follower, _) = trial;
         var write = c.Write(leader)[0];

@@ -20,10 +20,10 @@ internal static class RetryScenarios
     /// Further retries arrive before the first copy is applied. They can show a violation, but the rule passes without them, because a
     /// correct leader may refuse them or hold them back.
     /// </remarks>
-    public static void RetriedWrite(RuleTrial trial)
+    public static void RetriedWrite(RuleRun trial)
     {
         var (c, _, successor, _) = trial;
-        var writes = trial.Variant<Func<RuleTrial, Operation[]>>(Replicate, Restart, InstallSnapshot)(trial);
+        var writes = trial.Variant<Func<RuleRun, Operation[]>>(Replicate, Restart, InstallSnapshot)(trial);
         c.Stabilize();
         Require(c.TryMakeLeader(successor, mayTransfer: false), $"{successor} did not become the leader");
         c.AddToTimeline($"{successor} is elected{c.ForTerm(successor)}.");
@@ -50,10 +50,10 @@ internal static class RetryScenarios
     }
 
     /// <summary>A restarted leader has the first copy in its log, and applies it only when it commits an entry of its own term.</summary>
-    private static void ResendBeforeFirstCommit(RuleTrial trial, Member leader, Operation write)
+    private static void ResendBeforeFirstCommit(RuleRun trial, Member leader, Operation write)
     {
         var (c, followers) = (trial.Conductor, trial.Conductor.Others(leader));
-        c.Processes.Restart(leader);
+        trial.Restart(leader);
         if (!c.TryElect(leader, followers))
             return;
         c.AddToTimeline($"{leader} is elected again{c.ForTerm(leader)}.");
@@ -68,7 +68,7 @@ internal static class RetryScenarios
 
     /// <summary>Sends a write, a compare-and-set of its value, and its retry, before the leader can commit any of them.</summary>
     /// <remarks>The requests are concurrent, so only a compare-and-set proves that the first copy was applied and overwritten.</remarks>
-    private static void ResendInOneBatch(RuleTrial trial, Member leader)
+    private static void ResendInOneBatch(RuleRun trial, Member leader)
     {
         var (c, followers) = (trial.Conductor, trial.Conductor.Others(leader));
         var write = NewWrite(c);
@@ -86,10 +86,10 @@ internal static class RetryScenarios
         c.TryRead(leader, followers, write.Key);
     }
 
-    private static Operation[] Replicate(RuleTrial trial) => [CommitAndOverwrite(trial.Conductor, trial.Nodes[0], trial.Nodes[1..])];
+    private static Operation[] Replicate(RuleRun trial) => [CommitAndOverwrite(trial.Conductor, trial.Nodes[0], trial.Nodes[1..])];
 
     /// <summary>Restarts the successor with one write in its snapshot, if it takes one on request, and another in its log.</summary>
-    private static Operation[] Restart(RuleTrial trial)
+    private static Operation[] Restart(RuleRun trial)
     {
         var (c, _, successor, _) = trial;
         var compacted = Replicate(trial);
@@ -97,11 +97,11 @@ internal static class RetryScenarios
         Fuzz.LogActivities.TryCompact(c, successor, c.Others(successor));
         var logged = Replicate(trial);
         c.Stabilize();
-        c.Processes.Restart(successor);
+        trial.Restart(successor);
         return [.. compacted, .. logged];
     }
 
-    private static Operation[] InstallSnapshot(RuleTrial trial)
+    private static Operation[] InstallSnapshot(RuleRun trial)
     {
         var (c, leader, successor, third) = trial;
         var count = SnapshotScenarios.PrepareLag(trial);

@@ -237,6 +237,9 @@ public sealed record Rule(string Name, string Statement, string Source)
     /// <summary>How many consecutive trials it takes to try all cases and guesses of the scenario.</summary>
     public int Variants => Cases.Length;
 
+    /// <summary>The first test number of each variant, including the <see cref="ExtraVariants"/>.</summary>
+    internal int[] FirstTests => [.. Enumerable.Range(0, Variants), .. ExtraVariants.Select((_, n) => (n + 1) * TrialsPerRange)];
+
     public bool RestartsNodes => Prerequisites.HasFlag(Restarts);
 
     /// <summary>Whether the scenario waits for a snapshot, so that nodes should take them often.</summary>
@@ -253,7 +256,7 @@ public sealed record Rule(string Name, string Statement, string Source)
     internal ImmutableArray<ExtraVariant> ExtraVariants { get; private init; } = [];
 
     /// <summary>Sets up the situation in a healthy cluster, and records its observations.</summary>
-    internal Action<RuleTrial> Scenario { get; init; } = _ => { };
+    internal Action<RuleRun> Scenario { get; init; } = _ => { };
 
     /// <summary>What the <see cref="Scenario"/> does, for the table in the manual.</summary>
     internal string Outline { get; private init; } = "";

@@ -12,6 +12,9 @@ internal sealed record RuleTest(Rule Rule, int Number)
     /// <summary>Which of the <see cref="Rule.ExtraVariants"/> it tests, counted from 1; 0 for none of them.</summary>
     public int Range => Math.Min(Number / Rule.TrialsPerRange, Rule.ExtraVariants.Length);
 
+    /// <summary>How many tests of its variant come before it.</summary>
+    public int Attempt => (Number - (Range * Rule.TrialsPerRange)) / Rule.Variants;
+
     public ExtraVariant? Extra => Range > 0 ? Rule.ExtraVariants[Range - 1] : null;
 
     /// <returns>Null if the text names no test.</returns>

@@ -13,7 +13,7 @@ internal static class SnapshotScenarios
     private const int WritesBeforeCommand = 40;
 
     /// <summary>A delayed snapshot reaches a follower that has a newer one, and has acknowledged committed entries after it.</summary>
-    public static void LateSnapshot(RuleTrial trial)
+    public static void LateSnapshot(RuleRun trial)
     {
         var (c, leader, follower, third) = trial;
         var bytes = c.Clients.MarkedBytes;
@@ -47,7 +47,7 @@ internal static class SnapshotScenarios
     }
 
     /// <summary>A deposed leader gets a snapshot that ends within its own entries, or after them.</summary>
-    public static void SnapshotConflict(RuleTrial trial)
+    public static void SnapshotConflict(RuleRun trial)
     {
         var (c, old, successor, voter) = trial;
         var count = PrepareLag(trial);
@@ -59,7 +59,7 @@ internal static class SnapshotScenarios
         if (trial.Variant(false, true) && c.Abilities.WhyNoRestart is null)
         {
             c.CommitWithRepair(successor, old);
-            c.Processes.Restart(old); // What is left of its entries may be only on its disk.
+            trial.Restart(old); // What is left of its entries may be only on its disk.
         }
 
         trial.Control(c.CommitWithRepair(successor, old), $"{successor} commits with {old} alone");
@@ -67,7 +67,7 @@ internal static class SnapshotScenarios
 
     /// <summary>Measures a catch-up from the log, unless that is known. It must come before any conflict or lag is set up.</summary>
     /// <returns>How many writes are known or guessed to cause a snapshot. Later attempts use more.</returns>
-    public static int PrepareLag(RuleTrial trial)
+    public static int PrepareLag(RuleRun trial)
     {
         var (c, leader, _, _) = trial;
         RequirePrerequisite(c.Profile.SnapshotEntries != 0, Lag.NoSnapshots);
@@ -79,7 +79,7 @@ internal static class SnapshotScenarios
     }
 
     /// <summary>Lets the lagging node catch up, and requires that it does so from a snapshot.</summary>
-    public static void CatchUp(RuleTrial trial, Lag lag, Member follower)
+    public static void CatchUp(RuleRun trial, Lag lag, Member follower)
     {
         var (c, leader, behind) = (trial.Conductor, lag.Leader, lag.Behind);
         var applied = leader.Applied;

@@ -17,7 +17,7 @@ internal static class VoteScenarios
     private const int DrainRounds = 30;
 
     /// <summary>Two candidates of one term ask the same voter.</summary>
-    public static void OneVote(RuleTrial trial)
+    public static void OneVote(RuleRun trial)
     {
         var (c, voter, first, second) = trial;
         var (race, preVotes) = BeginRace(trial, voter, first, second, helper: first, restarts: false);
@@ -30,7 +30,7 @@ internal static class VoteScenarios
     /// Two candidates of one term ask a voter that restarts between their requests. Before the restart, its fsyncs may fail.
     /// </summary>
     /// <remarks>The first fsync may persist the term, and only the second the vote. One variant therefore lets the first succeed.</remarks>
-    public static void DurableVote(RuleTrial trial)
+    public static void DurableVote(RuleRun trial)
     {
         var (c, voter, first, second) = trial;
         var (race, preVotes) = BeginRace(trial, voter, first, second, helper: first, restarts: true);
@@ -40,7 +40,7 @@ internal static class VoteScenarios
         Win(trial, first, voter);
         c.IsAtDecisiveStep = true;
         if (trial.TakesDecisiveAction)
-            c.Processes.Restart(voter, spared is null ? PowerTail.Lost : PowerTail.Metadata);
+            trial.Restart(voter, spared is null ? PowerTail.Lost : PowerTail.Metadata);
         if (race is Race.HoldPreVote or Race.HoldPreVoteAndRedial)
             c.Network.Lose([voter], [second]); // Its old heartbeats would make the second candidate step down.
         if (AskInSameTerm(trial, second, voter, race, preVotes, first.Term, "the restarted "))
@@ -53,7 +53,7 @@ internal static class VoteScenarios
     /// <remarks>
     /// A candidate may give up and vote for the rival, if it has never counted its own vote. So only two leaders are a finding.
     /// </remarks>
-    public static void OwnVote(RuleTrial trial)
+    public static void OwnVote(RuleRun trial)
     {
         var (c, voter, first, rival) = trial;
         var (wins, restarts) = trial.HasEarlierVote ? (false, false) : trial.Variant((false, true), (true, true), (false, false));
@@ -66,7 +66,7 @@ internal static class VoteScenarios
         if (rival.Term < term)
             c.Network.Lose([first], [rival]);
         if (restarts)
-            c.Processes.Restart(first);
+            trial.Restart(first);
         if (restarts && c.Profile.HasPreVotes)
             c.Network.Lose([first], [rival]); // Its request may have been in a queue, and have left on a new connection.
         if (!trial.TakesDecisiveAction)
@@ -89,7 +89,7 @@ internal static class VoteScenarios
     }
 
     /// <summary>A delayed vote reaches its candidate in the next term, which no other node has heard of.</summary>
-    public static void OldVote(RuleTrial trial)
+    public static void OldVote(RuleRun trial)
     {
         var (c, voter, candidate, third) = trial;
         StepDownToVoter(c, voter);
@@ -192,7 +192,7 @@ internal static class VoteScenarios
     /// </param>
     /// <returns>The approach that was taken, and the helper's pre-vote if it is delayed.</returns>
     private static (Race Race, Burst[]? PreVotes) BeginRace(
-        RuleTrial trial, Member voter, Member first, Member second, Member helper, bool restarts)
+        RuleRun trial, Member voter, Member first, Member second, Member helper, bool restarts)
     {
         var c = trial.Conductor;
         if (trial.HasEarlierVote)
@@ -245,7 +245,7 @@ internal static class VoteScenarios
     /// <summary>
     /// Chooses an approach. Which one works depends on how the system manages connections, so attempts take them in turn.
     /// </summary>
-    private static Race ChooseRace(RuleTrial trial, bool restarts)
+    private static Race ChooseRace(RuleRun trial, bool restarts)
     {
         var profile = trial.Conductor.Profile;
         return !profile.HasPreVotes || trial.Attempt % 3 == 1 ? Race.LoseOtherPreVote
@@ -329,7 +329,7 @@ internal static class VoteScenarios
             sent.AddRange(c.Tick(node));
     }
 
-    private static void Win(RuleTrial trial, Member candidate, Member voter)
+    private static void Win(RuleRun trial, Member candidate, Member voter)
     {
         var (c, term) = (trial.Conductor, candidate.Term);
         if (c.Profile.ShowsRoleAfterCommit && !candidate.Leads)
@@ -359,7 +359,7 @@ internal static class VoteScenarios
     }
 
     /// <summary>The voter is asked while its fsyncs fail. If the candidate wins anyway, the vote must survive a restart.</summary>
-    private static bool RefusesAfterFailedFsync(RuleTrial trial, Member candidate, Member voter, int spared)
+    private static bool RefusesAfterFailedFsync(RuleRun trial, Member candidate, Member voter, int spared)
     {
         var (c, term) = (trial.Conductor, candidate.Term);
         var failed = !c.Processes.CutsPower ? null : c.Disks.WhileFsyncsFail(
@@ -371,7 +371,7 @@ internal static class VoteScenarios
         if (failed is null || (candidate.Leads && candidate.Term == term))
             return false;
         trial.Observe(candidate.Term > term || !candidate.Leads, $"{failed} failed at {voter}, and {candidate} did not win term {term}");
-        c.Processes.Restart(voter, PowerTail.Metadata);
+        trial.Restart(voter, PowerTail.Metadata);
         trial.Control(c.TryElect(candidate, [voter]), $"{voter} restarts and elects it");
         return true;
     }
@@ -388,7 +388,7 @@ internal static class VoteScenarios
     /// <summary>
     /// Lets a candidate win while its fsyncs are stalled. With a durable entry of its term, it would reject the rival for its log alone.
     /// </summary>
-    private static void WinWithoutFsync(RuleTrial trial, Member candidate, Member voter)
+    private static void WinWithoutFsync(RuleRun trial, Member candidate, Member voter)
     {
         var c = trial.Conductor;
         if (c.Processes.CutsPower && c.Abilities.OwnsClocks)
@@ -437,7 +437,7 @@ internal static class VoteScenarios
     /// <param name="title">What the evidence calls the voter, before its name.</param>
     /// <returns>Whether the candidate has won that term.</returns>
     private static bool AskInSameTerm(
-        RuleTrial trial, Member candidate, Member voter, Race race, Burst[]? preVotes, long term, string title = "",
+        RuleRun trial, Member candidate, Member voter, Race race, Burst[]? preVotes, long term, string title = "",
         bool hasControl = true)
     {
         var (c, sinceNs) = (trial.Conductor, voter.TickedNs);
