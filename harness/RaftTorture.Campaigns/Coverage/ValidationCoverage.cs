@@ -41,7 +41,7 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
 
     /// <summary>The fault classes of the activities whose steps this validation or an earlier one has counted.</summary>
     public FaultClasses FaultClasses => field ??=
-        new((plan.ClassAges?.IntersectBy(part.Activities, each => each.Key) ?? []).ToDictionary(), Activities);
+        new((plan.ClassAges?.IntersectBy(part.SearchedActivities, each => each.Key) ?? []).ToDictionary(), Activities);
 
     public ClassCoverage Classes => field ??= FaultClasses.Total;
 
@@ -74,7 +74,7 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
     };
 
     /// <summary>Returns what a search that starts now must know about each activity.</summary>
-    public Dictionary<string, ActivityMemory> Memory() => part.Activities.ToDictionary(id => id, id =>
+    public Dictionary<string, ActivityMemory> Memory() => part.SearchedActivities.ToDictionary(id => id, id =>
     {
         var item = Activities.FirstOrDefault(each => each.Name == id);
         return new ActivityMemory

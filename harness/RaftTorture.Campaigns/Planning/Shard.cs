@@ -17,6 +17,12 @@ public sealed record Shard(int Index, int Count)
     /// <summary>The ids of its activities. Each shard counts the steps of its own, so no fault class is in two of them.</summary>
     internal IEnumerable<string> Activities => Share([.. Activity.All.Select(activity => activity.Id)]);
 
+    /// <summary>The activities that only its search runs.</summary>
+    internal IEnumerable<Activity> OptionalActivities => Activity.OfRules.Where((_, n) => n % Count == Index - 1);
+
+    /// <summary>The ids of all activities whose fault classes it covers.</summary>
+    internal IEnumerable<string> SearchedActivities => Activities.Concat(OptionalActivities.Select(activity => activity.Id));
+
     /// <summary>Whether this shard runs a case of a campaign.</summary>
     public bool Has(CampaignCase each) => each.Turn % Count == Index - 1;
 

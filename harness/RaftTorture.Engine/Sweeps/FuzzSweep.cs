@@ -19,8 +19,9 @@ internal sealed class FuzzSweep : Sweep
     public FuzzSweep(TestRun template) : base(template) => _search = new(() =>
     {
         var isCompose = System?.ComposeNodes is not null;
-        var episodes = new EpisodeSearch(
-            Activity.Select(Replays is null ? Plan.Activities ?? [] : []), Plan.Seed, Case?.Tried, Case?.Memory, KnownBugTest.All)
+        var activities = Activity.Select(Replays is null ? Plan.Activities ?? [] : []);
+        var optional = Replays is null && !AreNamed ? (Case?.Part ?? Shard.Whole).OptionalActivities : [];
+        var episodes = new EpisodeSearch(activities, Plan.Seed, Case?.Tried, Case?.Memory, KnownBugTest.All, optional)
         {
             HasFixedSize = Plan.Nodes.Length > Episode.NodeCount || isCompose,
             WhyNoBystander = Plan.Nodes.Length == Episode.NodeCount && isCompose ? "the Compose file has three nodes" : null,
@@ -57,6 +58,7 @@ internal sealed class FuzzSweep : Sweep
 
     private protected override IEnumerable<SubjectStatus> Items(Ledger ledger) =>
         from tally in Episodes.Tallies
+        where !tally.IsOptional || ledger[tally.Activity.Id].Any()
         let status = StatusOf(tally, ledger)
         let isOpen = status is { Validity: Validity.Unknown, IsSkipped: false }
         select status with

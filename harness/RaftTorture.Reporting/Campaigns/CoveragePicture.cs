@@ -77,7 +77,7 @@ internal sealed class CoveragePicture(ValidationNews news)
     /// <summary>The activities are the columns, so that all fit on a screen. The style sheet turns the grid if that is narrow.</summary>
     private Html Grid(IReadOnlyList<SubjectStatus> activities)
     {
-        var order = Activity.All.Select(activity => activity.Id).ToList();
+        var order = Activity.All.Concat(Activity.OfRules).Select(activity => activity.Id).ToList();
         var columns = activities.OrderBy(item => order.IndexOf(item.Name)).ToList();
         var cells = columns.SelectMany(item => _cells.ByFault(item).Prepend(_cells.Whole(item, Method.Fuzz))).ToLookup(cell => cell.Fault);
         var faults = FuzzFault.Classes.Where(cells.Contains).Prepend<string?>(null);

@@ -31,7 +31,7 @@ public sealed record SweepRow(Verdict Part)
     internal SweepState State => Enum.TryParse<SweepState>(this[StateFact], ignoreCase: true, out var state) ? state : default;
 
     /// <summary>What it is about, as a sentence.</summary>
-    internal string Description => Rule?.Statement ?? Activity.All.FirstOrDefault(activity => activity.Id == Name)?.Description ?? "";
+    internal string Description => Rule?.Statement ?? Activity.Find(Name)?.Description ?? "";
 
     /// <summary>The section of the paper; empty if it has none.</summary>
     internal string Source => Rule?.Source ?? "";
