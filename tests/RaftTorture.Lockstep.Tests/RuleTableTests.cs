@@ -264,6 +264,11 @@ internal sealed class RuleTableTests
         }
     }
 
+    [TestCase(0, RuleState.Held)]
+    [TestCase(5000, RuleState.NotTested, Description = "every request is large enough to have the new entries")]
+    public void Follower_commit_passes_only_if_a_request_was_seen_to_lack_the_new_entries(int padding, RuleState state) =>
+        Assert.That(Test("follower-commit", Plain with { ReportsApplied = false, EntryPaddingBytes = padding }).State, Is.EqualTo(state));
+
     [Test]
     public void A_rule_does_not_pass_while_one_of_its_cases_was_not_set_up()
     {

@@ -304,16 +304,11 @@ internal static class ElectionActions
     }
 
     /// <summary>
-    /// Delivers a leader's messages on only one connection. Heartbeats often have a separate one, so the caller has to guess.
+    /// Waits for a leader's messages, and returns those of one connection. Heartbeats often have a separate one, so the caller must guess.
     /// </summary>
     /// <param name="guess">Which connection to use, counted from the newest.</param>
-    /// <returns>
-    /// Whether the node follows that leader afterwards. If its status is too slow to show that, whether it received a message from the
-    /// leader.
-    /// </returns>
-    public static bool DeliverOnOneConnection(this Conductor c, Member node, Member leader, int guess)
+    public static Burst[] AwaitOneConnection(this Conductor c, Member node, Member leader, int guess)
     {
-        c.Watcher?.BeforeEvent(ScenarioEvent.Delivery);
         Burst[] bursts = [];
         for (var tick = 0; tick < c.Profile.Ticks(0.3) && (tick < 2 || bursts.Length == 0); tick++)
         {
@@ -321,12 +316,25 @@ internal static class ElectionActions
             bursts = [.. c.Network.Waiting([leader], [node]).Where(burst => burst.HasMessage)];
         }
 
-        var heard = node.CountFrom(leader);
         int[] connections = [.. bursts.Reverse().Select(burst => burst.Connection).Distinct()];
-        if (connections.Length > 0)
-            c.Network.Release(
-                c.Network.Waiting([leader], [node]).Where(burst => burst.Connection == connections[guess % connections.Length]));
-        return c.Drive(leader, [node], () => c.Profile.SlowStatusNs > 0 ? heard() > 0 : !node.Leads && c.IsInTermOf(node, leader));
+        return connections is [] ? []
+            : Array.FindAll(c.Network.Waiting([leader], [node]), burst => burst.Connection == connections[guess % connections.Length]);
+    }
+
+    /// <summary>Delivers the messages of <see cref="AwaitOneConnection"/>.</summary>
+    /// <param name="stopsAtOnce">Whether the rest of them stays held once the node follows the leader.</param>
+    /// <returns>
+    /// Whether the node follows that leader afterwards. If its status is too slow to show that, whether it received a message from the
+    /// leader.
+    /// </returns>
+    public static bool DeliverOnOneConnection(this Conductor c, Member node, Member leader, int guess, bool stopsAtOnce = false)
+    {
+        c.Watcher?.BeforeEvent(ScenarioEvent.Delivery);
+        var bursts = c.AwaitOneConnection(node, leader, guess);
+        var heard = node.CountFrom(leader);
+        return c.Network.Release(bursts, stopsAtOnce ? Follows : null) || c.Drive(leader, [node], Follows);
+
+        bool Follows() => c.Profile.SlowStatusNs > 0 ? heard() > 0 : !node.Leads && c.IsInTermOf(node, leader);
     }
 
     /// <summary>

@@ -365,13 +365,13 @@ internal static class ClientScenarios
     private static void AwaitAnswer(RuleRun trial, Request read, Member[] companions, string meanwhile = "")
     {
         var (c, old, key) = (trial.Conductor, trial.Nodes[0], read.Operation.Key);
-        var replies = companions.Select(old.CountFrom).ToArray();
+        var (replies, isRefusedAtOnce) = (companions.Select(old.CountFrom).ToArray(), !read.IsOpen);
         c.Drive(old, companions, () => !read.IsOpen, elections: 0.5);
         var company = companions.Length > 0 ? $", which still reaches {Names(companions)}," : "";
         c.AddToTimeline($"A client asks {old}{company} for {key}.{meanwhile} Response: {AnswerOf(read)}.");
 
-        // A leader that refuses at once has no need to ask anybody.
-        var isHeard = !read.IsOpen || replies.All(count => count() > 0);
+        // A leader that refuses has no need to ask anybody. But a client that times out first has not seen the decisive reply.
+        var isHeard = isRefusedAtOnce || read.Completion is Completion.Fail || replies.All(count => count() > 0);
         var seen = $"{old}{company} was asked for {key}, which its successor had written (response: {AnswerOf(read)})";
         trial.Observe(isHeard && !IsStale(read), seen);
         if (!read.IsOpen && !IsStale(read))

@@ -135,14 +135,15 @@ internal static class ElectionScenarios
 
         trial.BeginTest();
         var (largest, term, bytes) = (voter.LargestFrom(old), old.Term, c.Clients.MarkedBytes);
+        var answered = old.CountFrom(voter);
         var write = c.Write(old, bytes: bytes)[0];
         c.Drive(old, [voter], () => write.IsOk || !old.Leads);
         c.AddToTimeline(
             $"{old} receives a write of {write.Operation.Key} and can reach only {voter}. Response: {Clients.AnswerOf(write)}.");
         c.Clients.Abandon(write); // A wrong answer after the step-down would break deposed-answer, and not this rule.
 
-        // Only the voter can have told it the later term. A voter may also ignore an old leader; then the entry must have reached it.
-        var isTold = !old.Leads && old.Term > term;
+        // A later term without a reply is the old leader's own. A voter may also ignore it; then the entry must have reached the voter.
+        var isTold = !old.Leads && old.Term > term && answered() > 0;
         var refusal = isTold ? $"made it step down from term {term}" : "received its entry, but did not commit it";
         var isRefused = !write.IsOk && (isTold || (c.Clients.CanMarkEntries && largest() >= c.Clients.WireBytes(1, bytes)));
         trial.Observe(isRefused, $"the deposed {old} reached {(restarts ? "the restarted " : "")}{voter}, which {refusal}");

@@ -77,36 +77,55 @@ internal static class LogScenarios
         c.Commit(old, [successor, voter]);
         c.EqualizeLogs(old);
         c.AddToTimeline($"All logs have these {common + 1} entries.");
+        var (shared, bytes) = (c.All.Max(node => node.Applied), 4 * c.Clients.MarkedBytes);
         WriteConflict(trial, old, 8);
         if (leaders > 1 && c.Abilities.WhyNoRestart is null)
             trial.Restart(old); // It forgets its commit index, so a leader may back up by more entries than fit in one request.
         c.Elect(successor, voter);
-        c.Commit(successor, [voter], 2);
-        if (leaders > 1)
+        c.CommitMany(successor, [voter], 1, bytes);
+        c.Commit(successor, [voter]);
+        c.Network.Lose([successor, old], [successor, old]);
+
+        // A request with the new entries would replace the conflict first. That of yet another leader does not match, so it backs up.
+        if (leaders > 1 || trial.Attempt > 1 || HasEntries(c.AwaitOneConnection(old, successor, connection)))
         {
-            // The first AppendEntries of yet another leader does not match, so that leader has to back up.
             c.Network.Lose([successor, old], [successor, old]);
             c.Elect(voter, successor);
             (successor, voter) = (voter, successor);
             c.Commit(successor, [voter]);
+            c.Network.Lose([successor, old], [successor, old]);
         }
 
-        c.Network.Lose([successor, old], [successor, old]);
         trial.BeginTest();
-        var follows = c.DeliverOnOneConnection(old, successor, connection);
+        var largest = old.LargestFrom(successor);
+        var follows = c.DeliverOnOneConnection(old, successor, connection, stopsAtOnce: true);
         c.AddToTimeline($"{old} hears from {successor}, whose commit index lies within the entries that only {old} has.");
-        trial.Observe(follows, $"it then heard from {successor}, which had committed other entries at those indexes");
 
         // Wrongly committed entries show only if the node applies them before the next request replaces them.
         var (received, seen, applied) = (old.CountFrom(successor), -1L, successor.Applied);
+        LetApply();
+        var isAppliedExact = c.Profile is { IsAppliedComparable: true, AppliedOnlyRises: true, AppliedLags: false, SlowStatusNs: 0 };
+        var hasNewEntries = isAppliedExact ? old.Applied > shared : IsEntry(largest());
+        trial.Observe(
+            follows && !hasNewEntries,
+            $"it then heard from {successor}, which had committed other entries at those indexes, before it received any of them");
         c.Drive(successor, [old], HasCaughtUp, elections: applied is null ? 1 : SystemProfile.LongestTimeout);
-        trial.Control(c.TryCommit(successor, [voter]).IsOk, $"{successor} goes on to commit");
+        trial.Control(c.CommitWithRepair(successor, old), $"{successor} replaces those entries, and commits with {old} alone");
 
-        bool HasCaughtUp()
+        bool IsEntry(int size) => c.Clients.ValueBytes(bytes) == bytes && size >= c.Clients.WireBytes(1, bytes);
+
+        bool HasEntries(Burst[] bursts) => IsEntry(bursts.FirstOrDefault(burst => burst.HasMessage)?.Bytes ?? 0);
+
+        void LetApply()
         {
             if (seen != received())
                 c.Tick(old, Math.Clamp(c.Profile.ApplyNs, SystemProfile.MsNs, Math.Max(SystemProfile.MsNs, c.Profile.ElectionNs / 2)));
             seen = received();
+        }
+
+        bool HasCaughtUp()
+        {
+            LetApply();
             return old.Applied >= applied;
         }
     }
