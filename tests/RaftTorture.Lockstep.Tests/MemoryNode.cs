@@ -32,7 +32,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     private int _droppedProposals;
     private bool _hasLostConnectionInFsync, _awaitsReadIndex;
     private LinkHealth _links = new(members.Length);
-    private LogIndex _electedAt;
+    private LogIndex _electedAt, _wonAt;
+    private Term? _wonTerm, _stalledTerm;
     private bool _mayCampaign;
     private MemoryDisk _disk = new();
     private ReplicaStorage _storage = null!;
@@ -283,6 +284,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         isRefused |= _startedMs > system.IgnoresEntriesAfterMs && message.Term == _termAtStart
             && message is Message.AppendEntries { Entries.Length: > 0 } or Message.InstallSnapshot;
         isRefused |= message is Message.AppendEntries { Entries.Length: > 0 } && NowMs - _votedMs < system.PullsAfterMs;
+        isRefused |= system.StallsOnKnownEntries && message is Message.AppendEntries batch && HasStalledOn(batch);
         isRefused |= system.IgnoresOldPreVotes && message is Message.RequestVote { IsPreVote: true } && message.Term < Replica.Term;
         if (message is Message.InstallSnapshot)
             State.ReceiveSnapshot(cluster.History.Where(e => e is { F: Functions.Write, Value: Value.Nil }).Select(e => e.Key!));
@@ -493,6 +495,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     void IOutbox.RoleChanged(Role role, Term term, NodeId? leader)
     {
         _lastKnownLeader = leader ?? _lastKnownLeader;
+        if (role == Role.Leader)
+            (_wonAt, _wonTerm) = (_electedAt, term);
         _contacts.Clear();
         _failedPeers.Clear();
         _listsAll = system.UndoesRemovals && role == Role.Leader && Replica?.Configuration.Members.Length < members.Length;
@@ -524,6 +528,14 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             return system.HoldsRequestsAsFollower && !Leads;
         _joinedReads.Add((request, openRead));
         return true;
+    }
+
+    private bool HasStalledOn(Message.AppendEntries batch)
+    {
+        // Entries from before its own last term as the leader are not part of its conflict.
+        if (batch.Entries is [_, .., var last] && last.Index > Replica.CommitIndex && last.Index <= _wonAt && batch.Term > _wonTerm)
+            _stalledTerm = batch.Term;
+        return batch.Term == _stalledTerm && !batch.Entries.IsEmpty;
     }
 
     private void AcknowledgeUnsynced()

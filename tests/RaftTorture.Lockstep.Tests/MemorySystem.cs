@@ -420,6 +420,9 @@ internal sealed record MemorySystem(string Name)
     /// <summary>A bug: a node ignores a PreVote request from an earlier term, so the sender never learns the current one.</summary>
     public bool IgnoresOldPreVotes { get; init; }
 
+    /// <summary>A bug: a deposed leader that receives a whole batch of its own uncommitted entries ignores all later ones.</summary>
+    public bool StallsOnKnownEntries { get; init; }
+
     /// <summary>A bug: a node ignores the part of a snapshot beyond this size.</summary>
     public int? MaxSnapshotBytes { get; init; }
 

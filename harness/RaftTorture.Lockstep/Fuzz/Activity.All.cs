@@ -25,7 +25,7 @@ public sealed partial record Activity
             "A deposed leader with conflicting entries catches up from a snapshot.")
         {
             Script = run => LogActivities.InstallSnapshot(run, snapshots: 1),
-            Kind = CatchUp, Prerequisites = Snapshots, Settings = OfCatchUp | Entries | Tail, HasConflict = true,
+            Kind = CatchUp, Prerequisites = Snapshots, Settings = OfCatchUp | Entries | Tail | Shared, HasConflict = true,
             Boundaries = LogActivities.TailsAroundSnapshot,
             Simpler = [(LogConflict, "install-snapshot/behind")],
         },
@@ -58,8 +58,12 @@ public sealed partial record Activity
         new("catch-up", "deposed", LogCatchUp | LogConflict, "A deposed leader replaces its conflicting entries.")
         {
             Script = run => LogActivities.CatchUp(run, Chains.Count),
-            Kind = CatchUp, Settings = OfCatchUp | Tail, HasConflict = true,
-            Boundaries = (start, _) => [start.With("values", "12000").With(StartingState.TailValues, "12000")],
+            Kind = CatchUp, Settings = OfCatchUp | Tail | Shared, HasConflict = true,
+            Boundaries = (start, _) =>
+            [
+                start.With("values", "12000").With(StartingState.TailValues, "12000"),
+                start.With(StartingState.Shared, "40").With("terms", "1"),
+            ],
         },
         OfRecovery("first-start", TriggerClass.None, "A member of the initial cluster starts for the first time.",
             RecoveryActivities.FirstStart) with { Settings = ActivitySettings.None, IsFirstStart = true },

@@ -156,11 +156,42 @@ internal static class LogActivities
     /// <summary>Gives the leader entries that will conflict with those of its successor.</summary>
     public static void WriteConflict(EpisodeRun run)
     {
+        if (run.Start.SharedEntries > 0)
+            ShareUncommitted(run, run.Start.SharedEntries);
         var large = run.Start.TailBytes > 0 ? Math.Min(run.Start.Tail, Chains.Count) : 0;
         if (run.Start.Tail > large)
             run.Conductor.WriteAlone(run.Leader, run.Start.Tail - large);
         if (large > 0)
             run.LargeKeys.AddRange(run.Conductor.WriteAlone(run.Leader, large, run.Start.TailBytes).Select(write => write.Operation.Key));
+    }
+
+    /// <summary>Replicates entries to all followers, and leaves them uncommitted.</summary>
+    /// <remarks>
+    /// A leader may send a batch only when the previous one is acknowledged. It is therefore elected again first, because the replies for
+    /// entries of an earlier term commit nothing (section 5.4.2).
+    /// </remarks>
+    private static void ShareUncommitted(EpisodeRun run, int count)
+    {
+        const int valueBytes = 4000;
+        var (c, leader, rival, _) = run;
+        c.Clients.Abandon([.. Enumerable.Range(0, count).Select(_ => c.Clients.Write(leader, Clients.UnreadKey, valueBytes))]);
+        c.Tick(leader);
+        c.Network.Lose([leader], c.All);
+        c.AddToTimeline($"{leader} receives {count} large writes, which reach no other node.");
+        c.Elect(rival, c.Others(leader, rival));
+        c.Network.Lose([rival], c.All);
+        c.Elect(leader, c.Others(leader, rival));
+
+        var (applied, leastBytes) = (leader.Applied, c.Clients.WireBytes(count, valueBytes));
+        foreach (var follower in c.Others(leader))
+        {
+            var received = follower.CountFrom(leader);
+            Require(c.Drive(leader, [follower], () => received() >= leastBytes), $"{leader} did not replicate {count} old entries");
+            c.Network.Lose([leader, follower], [leader, follower]);
+        }
+
+        Require(leader.Applied == applied || !c.Profile.AppliedOnlyRises, $"{leader} committed the entries that were to stay uncommitted");
+        c.AddToTimeline($"{leader} sends those entries to {Member.Names(c.Others(leader))}. Their last replies are lost.");
     }
 
     /// <summary>Chooses the node that falls behind. If the activity wants a conflict, that is the leader, and it is deposed.</summary>

@@ -28,6 +28,9 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     /// <summary>The settings for <see cref="Trial"/> and <see cref="Node"/>.</summary>
     public const string TrialNumber = "trial", NodeNumber = "node";
 
+    /// <summary>The setting for <see cref="SharedEntries"/>.</summary>
+    public const string Shared = "shared";
+
     public const int MaxEntries = 2000;
 
     private const int DefaultTail = 5, DefaultMib = 10;
@@ -75,6 +78,8 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
             "The variant of the scenario, as with `rules --trial`. Default: 0."),
         new(NodeNumber, ActivitySettings.Scenario, Min: 1, MaxRandom: 0, Max: 5,
             "The node that has the steps. The first leader is 1. Default: 2."),
+        new(Shared, ActivitySettings.Shared, Min: 1, MaxRandom: 100, MaxEntries,
+            "The number of uncommitted entries of 4 kB before the conflict, which all nodes have."),
     ];
 
     /// <summary>
@@ -95,6 +100,9 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
 
     /// <summary>Which node of a rule's scenario has the steps, from 1.</summary>
     public int Node => Number(NodeNumber) ?? 2;
+
+    /// <summary>How many entries precede a conflict that all nodes have, but that the deposed leader has not committed.</summary>
+    public int SharedEntries => Number(Shared) ?? 0;
 
     public bool HasTail => Number("tail") is not null;
 
@@ -241,6 +249,7 @@ internal enum ActivitySettings
     EarlierEvents = 1 << 11,
     Failures = 1 << 12,
     Scenario = 1 << 13,
+    Shared = 1 << 14,
 
     Basic = Swap | EarlierEvents,
     Usual = Basic | Lag | Values | Buffers | ClientLoad,
