@@ -288,6 +288,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         isRefused |= system.IgnoresOldPreVotes && message is Message.RequestVote { IsPreVote: true } && message.Term < Replica.Term;
         if (message is Message.InstallSnapshot)
             State.ReceiveSnapshot(cluster.History.Where(e => e is { F: Functions.Write, Value: Value.Nil }).Select(e => e.Key!));
+        if (message is Message.AppendEntries append && append.Entries.Any(entry => entry.Kind == EntryKind.Command))
+            State.ReceiveEntries();
         if (FindEarlierVote(message) is { } vote)
             cluster.Transmit(this, vote with { Term = message.Term });
         else if (FindEarlyAcknowledgement(message) is { } acknowledgement)

@@ -17,6 +17,25 @@ internal sealed class ReachTests
             "catch-up/deposed shared=40 terms=1", "catch-up/deposed terms=1", correct with { StallsOnKnownEntries = true }, correct);
     }
 
+    [Test]
+    public void A_state_that_the_next_write_repairs_is_found_before_that_write([Values] bool hasDigests)
+    {
+        var correct = Operated with { HasDigests = hasDigests, LocalRead = value => value };
+
+        AssertOnlyShownBy(
+            "install-snapshot/behind lag=0", "catch-up/behind", correct with { Damage = StateDamage.DropsKeyUntilWrite }, correct);
+    }
+
+    [Test]
+    public void A_state_that_is_wrong_only_for_a_moment_or_cannot_be_read_is_not_blamed([Values] bool isReadable)
+    {
+        var damage = isReadable ? StateDamage.RestoresLate : StateDamage.DropsKeyUntilWrite;
+
+        var (verdict, _, _) = RunEpisodes(Operated with { Damage = damage, HasDigests = isReadable }, "install-snapshot/behind lag=0");
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+    }
+
     private static void AssertOnlyShownBy(string episode, string neighbour, MemorySystem faulty, MemorySystem correct)
     {
         Verdict[] verdicts =

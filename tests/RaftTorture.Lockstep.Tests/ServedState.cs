@@ -7,6 +7,9 @@ internal enum StateDamage
     /// <summary>Not a bug: a key is missing after a snapshot installation, but only until the node's next tick.</summary>
     RestoresLate,
     DropsKeyAtInstall,
+
+    /// <summary>The same, but the next entry that arrives repairs the state.</summary>
+    DropsKeyUntilWrite,
     DropsKeyAtOwnSnapshot,
     MergesSnapshot,
 
@@ -32,6 +35,12 @@ internal sealed class ServedState(StateDamage damage, Func<string, string?> appl
             _wrong.Clear();
     }
 
+    public void ReceiveEntries()
+    {
+        if (damage == StateDamage.DropsKeyUntilWrite)
+            _wrong.Clear();
+    }
+
     public void Restart(IEnumerable<Request> uncommitted)
     {
         _wrong.Clear();
@@ -54,7 +63,7 @@ internal sealed class ServedState(StateDamage damage, Func<string, string?> appl
     /// <param name="deletedKeys">The keys that clients have deleted.</param>
     public void ReceiveSnapshot(IEnumerable<string> deletedKeys)
     {
-        if (damage is StateDamage.RestoresLate or StateDamage.DropsKeyAtInstall)
+        if (damage is StateDamage.RestoresLate or StateDamage.DropsKeyAtInstall or StateDamage.DropsKeyUntilWrite)
             _wrong[DroppedKey] = null;
         foreach (var key in damage == StateDamage.MergesSnapshot ? deletedKeys.Where(key => appliedValue(key) is not null) : [])
             _wrong[key] = appliedValue(key);

@@ -23,14 +23,19 @@ internal static class DigestCheck
         if (byPosition.Find(same => same.DistinctBy(digest => digest.Value).Count() > 1) is { } differing)
         {
             var values = string.Join(", ", differing.Select(digest => $"{digest.Node} has {digest.Value}"));
-            var message = $"the digests of the nodes differ at position {differing.Key}: {values}";
-            throw new FindingException(Divergence, message) { Investigate = c.IsSearching ? null : () => ReadEachNode(c) };
+            throw CreateFinding(c, differing.Key, values);
         }
 
         if (byPosition.Exists(same => same.Count() > 1))
             c.Checks.Complete(Definition);
         return byPosition is [var only] && only.Count() == c.All.Length - witnesses.Count;
     }
+
+    public static FindingException CreateFinding(Conductor c, string position, string values) =>
+        new(Divergence, $"the digests of the nodes differ at position {position}: {values}")
+        {
+            Investigate = c.IsSearching ? null : () => ReadEachNode(c),
+        };
 
     /// <summary>
     /// Reads the keys on each node, so that the history shows which node differs. A search skips this, and its replay does it.

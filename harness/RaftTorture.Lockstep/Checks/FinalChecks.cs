@@ -19,7 +19,7 @@ internal static class FinalChecks
     /// <exception cref="FindingException">A check has failed.</exception>
     public static string? Run(Conductor c, bool isShort = false, bool trustsDigests = false)
     {
-        Heal(c);
+        Heal(c, comparesFirst: !isShort);
         var areEqual = DigestCheck.Compare(c);
         MemberListCheck.Compare(c, c.All);
         c.Links.LimitBuffers(null);
@@ -42,11 +42,14 @@ internal static class FinalChecks
         return gap;
     }
 
-    private static void Heal(Conductor c)
+    /// <param name="comparesFirst">False for an episode, which has compared the replicas before its own last writes.</param>
+    private static void Heal(Conductor c, bool comparesFirst)
     {
         c.Record(new LockstepMove(MoveKind.Audit));
         c.AddToTimeline("All traffic is delivered again.");
-        c.HealAll();
+        var hasHealed = c.HealAll();
+        if (comparesFirst || hasHealed)
+            ReplicaCheck.Compare(c, c.Others());
         CatchUpCheck.Require(c, c.Stabilize());
         if (Voters.AwaitReturn(c))
             c.Stabilize();

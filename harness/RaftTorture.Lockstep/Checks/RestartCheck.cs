@@ -10,13 +10,10 @@ internal sealed class RestartCheck(Conductor c)
 {
     public static readonly CheckDefinition Definition = new("state-before-restart", "the state of a node before its restart");
 
-    private const string Digest = "digest";
-
-    private readonly List<Sample> _samples = [];
+    private readonly List<StateSample> _samples = [];
     private readonly Dictionary<Member, long?> _sampledAt = [];
 
-    public bool IsPossible => !c.Profile.HasTransientStates
-        && (c.Profile.HasDigests || (c.Abilities.HasLocalReads && c.Profile is { IsAppliedComparable: true, AppliedOnlyRises: true }));
+    public bool IsPossible => !c.Profile.HasTransientStates && StateSample.CanRead(c);
 
     public bool HasCancelledRestart { get; private set; }
 
@@ -51,27 +48,10 @@ internal sealed class RestartCheck(Conductor c)
             $"{node} is not restarted, because its {first.Name} differs from that of {first.Node} at position {first.Position}");
     }
 
-    /// <returns>Empty if the node cannot be asked, or may have any state.</returns>
-    private Sample[] Read(Member node)
+    private StateSample[] Read(Member node)
     {
-        if (!IsPossible || node.IsLeaving || node.IsBeingReplaced || node.HasDiskFailed || c.Profile.NonLeaders.Contains(node.Name)
-            || c.Processes.HasExited(node) || c.Cluster.Nodes.HeldDiskCall(node.Name) is not null)
-            return [];
-        Sample[] samples = !c.Profile.HasDigests ? ReadKeys(node)
-            : c.Cluster.AskDigest(node.Name) is var (position, value) ? [new(node, position, Digest, value)]
-            : [];
+        var samples = IsPossible ? StateSample.Read(c, node) : [];
         _samples.AddRange(samples);
         return samples;
     }
-
-    private Sample[] ReadKeys(Member node)
-    {
-        string[] keys = [.. c.Chains.Keys, .. c.Clients.Keys];
-        return c.Cluster.AskRole(node.Name)?.Applied is > 0 and var applied && c.Cluster.ReadLocally(node.Name, keys) is { } values
-            ? [.. keys.Zip(values, (key, value) => new Sample(node, $"{applied}", $"value of {key}", $"{value}"))]
-            : [];
-    }
-
-    /// <param name="Name">What was read: the digest, or the value of a key.</param>
-    private sealed record Sample(Member Node, string Position, string Name, string Value);
 }

@@ -19,7 +19,7 @@ public sealed partial record Activity
         {
             Script = run => LogActivities.InstallSnapshot(run, snapshots: 1),
             Kind = CatchUp, Prerequisites = Snapshots, Settings = OfCatchUp | Entries,
-            Boundaries = (start, _) => [start.With("lag", "0")],
+            Boundaries = (start, _) => [start.Without(StartingState.Load).With("lag", "0")],
         },
         new("install-snapshot", "deposed", SnapshotInstall | LogConflict,
             "A deposed leader with conflicting entries catches up from a snapshot.")

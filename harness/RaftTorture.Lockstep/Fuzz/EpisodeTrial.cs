@@ -276,7 +276,8 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
     }
 
     /// <summary>
-    /// Runs the final checks of an episode. It extends the chains first, which exposes a node that skips entries after a fault.
+    /// Runs the final checks of an episode. It first compares the replicas, and then extends the chains, which exposes a node that
+    /// skips entries after a fault.
     /// </summary>
     /// <returns>Null, or what could not be done.</returns>
     /// <exception cref="SetupFailedException">The members could not be restored.</exception>
@@ -284,6 +285,8 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
     {
         var c = Conductor;
         var isSuspect = run.States.HasCancelledRestart;
+        if (!run.Members.IsOpen)
+            ReplicaCheck.Compare(c, run.Reachable);
         if (!isSuspect && run.CurrentLeader is { } leader)
             c.Chains.TryExtend(leader, [.. run.Reachable.Except([leader])], Chains.Count, elections: 0.5);
         c.Checks.Publish(new ClusterEvent.ActivityEnded());

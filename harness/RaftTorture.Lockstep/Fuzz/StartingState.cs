@@ -11,7 +11,7 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     public const string Crash = "crash";
 
     /// <summary>The setting for the rounds of a <see cref="ClientLoad"/>.</summary>
-    private const string Load = "clients";
+    public const string Load = "clients";
 
     /// <summary>The setting that reverses the order of the followers. A search sets it after a failed setup.</summary>
     public const string Swap = "swap";
