@@ -47,10 +47,26 @@ internal sealed class LateMessageTests
         Assert.That(failed.Select(Symptoms.Find).Distinct(), Is.EqualTo(counts ? [QuorumCheck.MinorityLeader] : Array.Empty<Symptom>()));
     }
 
-    [Test]
-    public void The_fault_is_not_triggered_if_the_receiver_has_closed_the_old_connection()
+    [TestCase("late-restart")]
+    [TestCase("late-term")]
+    public void The_reply_to_a_request_from_an_earlier_term_must_not_confirm_a_read(string fault)
     {
-        var (verdict, trial, _) = RunEpisodes(Operated with { MessageTimeoutMs = 1 }, "transfer/equal: late at message 1", Operated);
+        const string activity = "catch-up/behind clients=20";
+        var correct = MemorySystem.Plain with { HasOneWayConnections = true };
+        var faulty = correct with { EchoesOldRounds = true };
+
+        Assert.That(Run(faulty, fault), Has.Some.EqualTo(Validity.Invalid));
+        Assert.That(Run(faulty, "delayed"), Has.None.EqualTo(Validity.Invalid));
+        Assert.That(Run(correct, fault), Has.None.EqualTo(Validity.Invalid).And.Some.EqualTo(Validity.Valid));
+
+        List<Validity> Run(MemorySystem system, string each) => AtEachMessage(system, activity, each).ConvertAll(one => one.Validity);
+    }
+
+    [TestCase("transfer/equal: late at message 1")]
+    [TestCase("catch-up/behind: late-term at message 1")]
+    public void The_fault_is_not_triggered_if_the_receiver_has_closed_the_old_connection(string episode)
+    {
+        var (verdict, trial, _) = RunEpisodes(Operated with { MessageTimeoutMs = 1 }, episode, Operated);
 
         Assert.That((verdict.Validity, trial.Outcomes.Single().Hits.Length), Is.EqualTo((Validity.Unknown, 0)));
     }

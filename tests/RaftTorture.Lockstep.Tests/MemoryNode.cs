@@ -294,6 +294,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             cluster.Transmit(this, vote with { Term = message.Term });
         else if (FindEarlyAcknowledgement(message) is { } acknowledgement)
             cluster.Transmit(this, acknowledgement);
+        else if (system.EchoesOldRounds && message is Message.AppendEntries stale && stale.Term < Replica.Term)
+            cluster.Transmit(this, Acknowledge(stale.From, Replica.Term, stale.ReadRound));
         else if (!isRefused)
             Handle(new Batch([new Received(message, sender)], []));
         foreach (var each in _forwarded.FindAll(e => !e.AtLeader.IsOpen && e.AtLeader.Node == $"{message.From}").Where(_forwarded.Remove))

@@ -423,6 +423,9 @@ internal sealed record MemorySystem(string Name)
     /// <summary>A bug: a deposed leader that receives a whole batch of its own uncommitted entries ignores all later ones.</summary>
     public bool StallsOnKnownEntries { get; init; }
 
+    /// <summary>A bug: a node rejects a request from an earlier term with its own term, but with the read round of that request.</summary>
+    public bool EchoesOldRounds { get; init; }
+
     /// <summary>A bug: a node ignores the part of a snapshot beyond this size.</summary>
     public int? MaxSnapshotBytes { get; init; }
 

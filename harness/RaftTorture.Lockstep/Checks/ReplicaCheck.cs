@@ -38,6 +38,15 @@ internal static class ReplicaCheck
         bool HaveCaughtUp() => ClusterActions.LeaderAmong(nodes) is { } leader && !nodes.Any(node => node.Applied < leader.Applied);
     }
 
+    /// <summary>Lets one node apply what it has received. Only if the replicas then differ does it deliver any traffic.</summary>
+    /// <inheritdoc cref="Compare" path="/exception"/>
+    public static void CompareIfSuspect(Conductor c, Member node, Member[] nodes)
+    {
+        c.AwaitApplier(node);
+        if (StateSample.CanRead(c) && FindDifference(c, nodes) is not [])
+            Compare(c, nodes);
+    }
+
     /// <returns>The samples of one position that disagree; empty if there are none.</returns>
     private static StateSample[] FindDifference(Conductor c, Member[] nodes) =>
         nodes.Where(node => node.IsPresent).SelectMany(node => StateSample.Read(c, node)).GroupBy(each => (each.Position, each.Key))

@@ -135,6 +135,8 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
             Inject = OverlappingFaults.KeepWriting, NeedsLeader = true, CoversLaterSteps = true,
         },
         new("late", Message, NetworkFault, LateClass) { Inject = run => new LateMessages(run).Inject(), ComesLast = true },
+        LateInLaterTerm("late-restart", NetworkFault | PowerCut),
+        LateInLaterTerm("late-term", NetworkFault | LeaderChange),
     ];
 
     internal bool Restarts => (Trigger & Triggers.Crashes) != None;
@@ -223,13 +225,21 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         { IsWalk: true } => Steps.HasFlag(Move),
         { IsRecovery: true } => Restarts && Steps.HasFlag(Disk) && !HitsAll, // Only a restart completes a start that was interrupted.
         { Rule: not null } when Command == Commands.Remove || MinNodes > Episode.NodeCount => false, // Each node has its role.
-        _ when Class == LateClass => LateMessages.HasNext(activity),
+        _ when Class == LateClass => NeedsLeader ? activity is { IsElection: false, Command: not Commands.Remove }
+            : LateMessages.HasNext(activity),
         { IsElection: true } when NeedsLeader => false,
         { Command: Commands.Remove } => MinNodes <= activity.MinNodes && (Command != Commands.Remove || MinNodes > Episode.NodeCount),
         _ => true,
     };
 
     private static FaultConfirmation Seen(bool hasHit) => () => hasHit;
+
+    private static FuzzFault LateInLaterTerm(string name, TriggerClass trigger) => new(name, Message, trigger, LateClass)
+    {
+        Inject = run => StaleMessage.Inject(run, restartsSender: trigger.HasFlag(PowerCut)),
+        NeedsLeader = true,
+        ComesLast = true,
+    };
 
     private static FuzzFault TearingPowerCut(string name, PowerTail tail) => new(name, Disk, TornWrite, PartialWriteClass)
     {
