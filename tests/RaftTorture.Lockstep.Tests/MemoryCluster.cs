@@ -75,6 +75,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
             CanSnapshot = _system.HasOperator,
             CanTransfer = _system.HasOperator,
             CanChangeMembers = _system.HasOperator,
+        CanShutDown = _system.HasOperator,
             JoinsByItself = _system.JoinsByItself,
             LeavesByItself = _system.LeavesByItself,
             AddsBeforeStart = _system.AddsOnlyRunningNodes,
@@ -297,6 +298,12 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public Request Operate(string node, Operation command)
     {
+        if (command.F == Commands.Shutdown)
+        {
+            Step(_nodes[node].ShutDown);
+            return new Request(node, command) { Completion = new Completion.Ok(Value.Absent) };
+        }
+
         if (command.F == Commands.Transfer && GoesAstray())
             command = command with { Key = _nodes.Keys.Except([node, command.Key]).First() };
         if (command.F == Commands.Remove && _system.CrashesAtRemovalAsFollower && !_nodes[node].Leads)

@@ -34,7 +34,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     private LinkHealth _links = new(members.Length);
     private LogIndex _electedAt, _wonAt;
     private Term? _wonTerm, _stalledTerm;
-    private bool _mayCampaign;
+    private bool _mayCampaign, _cannotStart, _hasCommitted;
     private MemoryDisk _disk = new();
     private ReplicaStorage _storage = null!;
     private long _ns, _replicaMs, _startedMs, _requests, _applied, _term, _lostEntries, _deafUntilMs;
@@ -156,6 +156,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     /// <returns>Whether a write is torn.</returns>
     public bool Stop(PowerTail? tail)
     {
+        _cannotStart |= system.FailsAfterStopWhileForming && !_joins && !_hasCommitted && Replica.Term.Value > 0;
         _isDying = true;
         StallFsyncs(false);
         _isDying = false;
@@ -182,6 +183,12 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         _asked.Clear();
         _unapplied.Clear();
         return isTorn;
+    }
+
+    public void ShutDown()
+    {
+        _cannotStart |= system.FailsAfterBusyShutdown && !Leads && Replica.LastIndex > Replica.CommitIndex;
+        Exit();
     }
 
     public void Wipe(bool joins)
@@ -587,6 +594,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         (_startedMs, _lastKnownLeader, _links, _mayCampaign) = (NowMs, null, new(members.Length), false);
         if (_isOpening && system.FailsAfterInterruptedStart)
             throw new InvalidOperationException("the last start has left a file half-written");
+        if (_cannotStart)
+            throw new InvalidOperationException("the last stop has left an inconsistent state");
         _isOpening = true;
         _storage = ReplicaStorage.Open(disk, Configuration.Of(founders), (ulong)prng.Next63(), new() { SegmentBytes = 256 * 1024 });
         Replica = new RaftReplica(system.ConfigOf(id, founders, (ulong)prng.Next63()), system.Hooks.Rules, _storage, this, options);
@@ -712,6 +721,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     private void Apply(Batch batch)
     {
         Replica.Handle(batch);
+        _hasCommitted |= Replica.CommitIndex.Value > 0;
         _committed = !_holdsFlushes && Replica.CommitIndex == Replica.LastIndex ? Replica.Configuration : _committed;
     }
 

@@ -426,6 +426,12 @@ internal sealed record MemorySystem(string Name)
     /// <summary>A bug: a node rejects a request from an earlier term with its own term, but with the read round of that request.</summary>
     public bool EchoesOldRounds { get; init; }
 
+    /// <summary>A bug: a follower that shuts down with uncommitted entries cannot start again.</summary>
+    public bool FailsAfterBusyShutdown { get; init; }
+
+    /// <summary>A bug: a founding node cannot start again if it stops in a term before it has ever committed an entry.</summary>
+    public bool FailsAfterStopWhileForming { get; init; }
+
     /// <summary>A bug: a node ignores the part of a snapshot beyond this size.</summary>
     public int? MaxSnapshotBytes { get; init; }
 

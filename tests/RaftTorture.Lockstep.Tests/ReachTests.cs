@@ -36,6 +36,28 @@ internal sealed class ReachTests
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
     }
 
+    [Test]
+    public void Only_a_graceful_stop_within_an_activity_shows_a_bug_in_the_shutdown() => AssertOnlyShownBy(
+        "failover/unsent: shutdown at disk 2",
+        "failover/unsent: power-cut at disk 2, shutdown at end",
+        Operated with { FailsAfterBusyShutdown = true },
+        Operated);
+
+    [Test]
+    public void A_shutdown_is_not_tested_without_a_stop_signal()
+    {
+        var (verdict, trial, _) = RunEpisodes(MemorySystem.Plain, "catch-up/behind: shutdown at message 1");
+
+        Assert.That((verdict.Validity, trial.Outcomes), Is.EqualTo((Validity.Unknown, Array.Empty<EpisodeOutcome>())));
+    }
+
+    [Test]
+    public void Only_a_crash_while_the_cluster_forms_shows_a_node_that_cannot_start_after_one() => AssertOnlyShownBy(
+        "recovery/forming: power-cut at message 2",
+        "recovery/first-start: power-cut at end",
+        Operated with { FailsAfterStopWhileForming = true },
+        Operated);
+
     private static void AssertOnlyShownBy(string episode, string neighbour, MemorySystem faulty, MemorySystem correct)
     {
         Verdict[] verdicts =

@@ -252,6 +252,9 @@ internal sealed record LockstepAbilities(
     /// <inheritdoc cref="CanTransfer"/>
     public bool CanChangeMembers { get; init; }
 
+    /// <summary>Whether a node can get its stop signal, and stays a member then.</summary>
+    public bool CanShutDown { get; init; }
+
     /// <summary>Whether a new member must be added before it starts. Otherwise it starts first.</summary>
     public bool AddsBeforeStart { get; init; }
 
@@ -311,6 +314,9 @@ internal sealed record LockstepAbilities(
 internal static class Commands
 {
     public const string Transfer = "transfer", Snapshot = "snapshot", Remove = "remove", Add = "add-learner", Promote = "promote";
+
+    /// <summary>Sends the stop signal, and does not wait for the exit.</summary>
+    public const string Shutdown = "shutdown";
 }
 
 /// <summary>The members that a node reports. Each list is sorted.</summary>

@@ -58,6 +58,9 @@ internal sealed class Member(string name, Action<Member> askRole)
     /// <summary>Whether the node's removal was requested. It may then exit, and its status may say anything.</summary>
     public bool IsLeaving { get; set; }
 
+    /// <summary>Whether the node has got its stop signal. It may then exit, and its status is not read.</summary>
+    public bool IsStopping { get; set; }
+
     /// <summary>Whether the node's disk has failed since its last start. It may then exit, and its applied index may decrease.</summary>
     public bool HasDiskFailed { get; set; }
 

@@ -39,6 +39,25 @@ internal sealed class NodeProcesses(Conductor c)
         return stop;
     }
 
+    /// <summary>Sends a node its stop signal, and waits for its exit. The caller then restarts it, which kills it if necessary.</summary>
+    /// <param name="activeNodes">The nodes that run if it does not exit by itself, because it may transfer its leadership first.</param>
+    /// <returns>Whether it has received the signal.</returns>
+    public bool ShutDown(Member node, Member[] activeNodes)
+    {
+        const double limitNs = 10e9;
+        c.Checks.Publish(new ClusterEvent.NodeStopping(node));
+        c.Awaited = $"{node} to shut down";
+        c.Cluster.AllowCleanExit(node.Name);
+        node.IsStopping = true;
+        var signal = c.Clients.Operate(node, Commands.Shutdown, node);
+        if (!c.Disks.IsStalled(node))
+            c.Step(() => c.Cluster.Nodes.HoldDisk(node.Name, DiskHold.None));
+        if (!c.Drive(node, [], () => HasExited(node), elections: 0.3))
+            c.Elapse([.. activeNodes.Union([node])], limitNs / c.Profile.ElectionNs, () => HasExited(node));
+        c.AddToTimeline($"{node} gets its stop signal, and {(HasExited(node) ? "exits" : "still runs after 10 s")}.");
+        return signal.IsOk;
+    }
+
     /// <summary>Stops a node, for a caller that will <see cref="Start"/> it and watch its disk calls.</summary>
     public NodeStop Stop(Member node, PowerTail? tail)
     {
@@ -104,7 +123,7 @@ internal sealed class NodeProcesses(Conductor c)
         var how = _wasLastStopPowerCut ? "loses power" : c.Cluster.Nodes.HasEnded(node.Name) ? "is down" : "is killed";
         c.Awaited = $"{node} to restart";
         c.Record(new(MoveKind.Restart, node.Name) { Text = how });
-        (node.LastStatus, node.HasDiskFailed) = (node.LastStatus with { Leads = false }, false);
+        (node.LastStatus, node.HasDiskFailed, node.IsStopping) = (node.LastStatus with { Leads = false }, false, false);
         c.Disks.EndStall(node);
         foreach (var leader in c.All.Where(each => each.LastStatus.Leads))
             leader.LoseContact(node.Name); // It may wait for a while before it connects again.

@@ -24,7 +24,7 @@ internal sealed class StatusReader(Conductor c)
 
     public void Refresh(Member node)
     {
-        var isDown = node.HasDiskFailed && c.Cluster.Nodes.HasEnded(node.Name);
+        var isDown = node.IsStopping || (node.HasDiskFailed && c.Cluster.Nodes.HasEnded(node.Name));
         if (isDown)
             node.LastStatus = node.LastStatus with { Leads = false };
         if (!c.Abilities.ReportsLeader || node.IsWiped || isDown || c.IsBootstrapping)

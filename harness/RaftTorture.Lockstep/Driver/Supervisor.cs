@@ -24,7 +24,7 @@ internal sealed class Supervisor(Conductor c)
     public void Tick(Member node, long ns)
     {
         var stallNs = _diskStallNs[node] = c.Cluster.Nodes.HeldDiskCall(node.Name) is null ? 0 : _diskStallNs.GetValueOrDefault(node) + ns;
-        var mayExit = stallNs > c.Profile.ElectionNs && node is { IsLeaving: false, HasDiskFailed: false };
+        var mayExit = stallNs > c.Profile.ElectionNs && node is { IsLeaving: false, HasDiskFailed: false, IsStopping: false };
         if (mayExit)
             c.Cluster.AllowExit(node.Name);
         c.Cluster.Nodes.Tick(node.Name, ns);
@@ -48,7 +48,7 @@ internal sealed class Supervisor(Conductor c)
         var drifted = new List<Member>();
         foreach (var node in c.All)
         {
-            if (!c.Processes.HasExited(node) || !_exited.Add(node))
+            if (!c.Processes.HasExited(node) || !_exited.Add(node) || node.IsStopping)
                 continue;
             if (node.HasDiskFailed)
                 c.Checks.Waive(Waivers.ExitAfterDiskFault);

@@ -67,6 +67,8 @@ public sealed partial record Activity
         },
         OfRecovery("first-start", TriggerClass.None, "A member of the initial cluster starts for the first time.",
             RecoveryActivities.FirstStart) with { Settings = ActivitySettings.None, IsFirstStart = true },
+        OfRecovery("forming", TriggerClass.None, "The members of a new cluster first talk to each other.",
+            RecoveryActivities.Form) with { Settings = ActivitySettings.None, IsFirstStart = true },
         OfRecovery("torn", TornWrite, "A follower restarts after a torn write, and receives that entry again.",
             run => RecoveryActivities.Recover(run, PowerTail.Head)),
         OfRecovery("killed", Restart, "A follower is killed before an fsync, restarts, and acknowledges that entry.",

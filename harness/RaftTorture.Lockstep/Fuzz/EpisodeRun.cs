@@ -275,7 +275,8 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     public void Observe(bool isSeen, string otherwise) => SetupFailedException.Require(isSeen || IsInterrupted, otherwise);
 
     /// <inheritdoc cref="NodeProcesses.Restart"/>
-    public NodeStop Restart(Member node, PowerTail? tail)
+    /// <param name="beforeStop">Runs once the node's state is compared; null for nothing.</param>
+    public NodeStop Restart(Member node, PowerTail? tail, Action? beforeStop = null)
     {
         // A recovery has only just started its node, which may not be ready for queries.
         var isCompared = !Activity.IsRecovery && States.Compare(node);
@@ -287,6 +288,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
             Mask(Cure.Restart);
         }
 
+        beforeStop?.Invoke();
         return c.Processes.Restart(node, tail, Members.IsOpen ? Reachable : []);
     }
 
@@ -432,7 +434,8 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
             Mask(fault.Kind.Cure);
         _restarted.Clear();
         _confirmations.Add((fault, fault.Kind.Inject(this)));
-        var isHealthy = Members.IsOpen && fault.Kind.Class == FuzzFault.CrashClass && CurrentLeader is not null && !c.Links.HasAny
+        var isRestart = fault.Kind.Class is FuzzFault.CrashClass or FuzzFault.ShutdownClass;
+        var isHealthy = Members.IsOpen && isRestart && CurrentLeader is not null && !c.Links.HasAny
             && c.Others().All(node => !node.IsIsolated && !c.Disks.IsStalled(node));
         foreach (var each in Members.Open)
             each.HasRestartedLast = isHealthy && _restarted is [var only] && only == each.Node;

@@ -15,7 +15,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
 {
     internal const string CrashClass = "crash", PartialWriteClass = "partial-write", DiskErrorClass = "disk-error", StallClass = "stall",
         LossClass = "message-loss", LeaderClass = "leader-change", CompactionClass = "compaction", OperationClass = "concurrent-operation",
-        LateClass = "late-message";
+        LateClass = "late-message", ShutdownClass = "shutdown";
 
     /// <summary>All faults. <see cref="EpisodeRun"/> defines the node, the peer and the bystander that they hit.</summary>
     public static ImmutableArray<FuzzFault> All { get; } =
@@ -137,6 +137,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         new("late", Message, NetworkFault, LateClass) { Inject = run => new LateMessages(run).Inject(), ComesLast = true },
         LateInLaterTerm("late-restart", NetworkFault | PowerCut),
         LateInLaterTerm("late-term", NetworkFault | LeaderChange),
+        new("shutdown", Disk | Message | Event | End | Move, TriggerClass.Restart, ShutdownClass) { Inject = ShutDown },
     ];
 
     internal bool Restarts => (Trigger & Triggers.Crashes) != None;
@@ -216,13 +217,15 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         var lacksRestart = (Restarts || Command == Commands.Remove) && abilities.WhyNoRestart is not null;
         var lacksPowerCut = NeedsPowerCut && abilities.WhyNoPowerCut is not null;
         var joinsTooEarly = Command == Commands.Remove && Prepare is not null && abilities.JoinsByItself;
-        return abilities.Has(Command) && !lacksRestart && !lacksPowerCut && !joinsTooEarly;
+        var lacksShutdown = Class == ShutdownClass && !abilities.CanShutDown;
+        return abilities.Has(Command) && !lacksRestart && !lacksPowerCut && !joinsTooEarly && !lacksShutdown;
     }
 
     /// <summary>Whether a search tries it in an activity. Membership changes have starting states of their own for a bystander.</summary>
     internal bool Suits(Activity activity) => activity switch
     {
         { IsWalk: true } => Steps.HasFlag(Move),
+        { IsRecovery: true } when Class == ShutdownClass => false, // A starting node may have no signal handler yet.
         { IsRecovery: true } => Restarts && Steps.HasFlag(Disk) && !HitsAll, // Only a restart completes a start that was interrupted.
         { Rule: not null } when Command == Commands.Remove || MinNodes > Episode.NodeCount => false, // Each node has its role.
         _ when Class == LateClass => NeedsLeader ? activity is { IsElection: false, Command: not Commands.Remove }
@@ -269,6 +272,14 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         foreach (var node in victims)
             run.Restart(node, tail);
         return Seen(victims.Length > 0);
+    }
+
+    private static FaultConfirmation ShutDown(EpisodeRun run)
+    {
+        var (node, hasSignal) = (run.Node, false);
+        if (!node.IsLeaving && !node.IsBeingReplaced)
+            run.Restart(node, tail: null, () => hasSignal = run.Conductor.Processes.ShutDown(node, run.Reachable));
+        return Seen(hasSignal);
     }
 
     private static string Describe(Burst burst) => $"{burst.Bytes:N0} bytes from {burst.From} to {burst.To}";

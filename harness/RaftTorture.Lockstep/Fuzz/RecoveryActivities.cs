@@ -2,7 +2,7 @@ using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>The activities in which a node starts. Their steps are the disk calls of that start.</summary>
+/// <summary>The activities in which a node starts.</summary>
 internal static class RecoveryActivities
 {
     /// <summary>Starts a node for the first time, while the cluster is bootstrapped. The other nodes start normally.</summary>
@@ -10,6 +10,19 @@ internal static class RecoveryActivities
     {
         var node = run.Conductor.All[^1];
         run.RunNodeStart(node, run.Leader, $"{node} starts for the first time", _ => { });
+    }
+
+    /// <summary>Runs a new cluster through its first election. The steps are those of the node that has started last.</summary>
+    public static void Form(EpisodeRun run)
+    {
+        var (c, node) = (run.Conductor, run.Conductor.All[^1]);
+        c.Processes.Start(node, new StartWatch(DiskHold.None, () => true));
+        var hasWaited = false;
+        run.RunActivity(node, run.Leader, $"{node} has started for the first time, and the cluster forms", () => hasWaited, until =>
+        {
+            c.Elapse(c.All, 2 * SystemProfile.LongestTimeout, until);
+            hasWaited = true;
+        });
     }
 
     /// <summary>

@@ -17,6 +17,12 @@ internal sealed class ClusterOperator(
     /// <summary>Whether the nodes run under the tracer.</summary>
     public bool IsTraced { get; init; }
 
+    /// <summary>The signal that asks a node to shut down.</summary>
+    public required string StopSignal { get; init; }
+
+    /// <summary>Only the tracer tells at which step a node has exited.</summary>
+    public bool CanShutDown => IsTraced && members.LeaveSignal != StopSignal;
+
     public bool AddsBeforeStart => members.AddsBeforeStart;
 
     public bool IsOrderGuessed => members is { IsGuessed: true, JoinsByItself: false };
@@ -36,6 +42,7 @@ internal sealed class ClusterOperator(
         {
             Commands.Transfer => admin.TransferAsync(member, cancellationToken),
             Commands.Snapshot => admin.SnapshotAsync(cancellationToken),
+            Commands.Shutdown => nodeOf(node).LeaveAsync(Signals.Parse(StopSignal), IsTraced, cancellationToken),
             Commands.Remove when members.LeaveSignal is { } signal =>
                 nodeOf(member).LeaveAsync(Signals.Parse(signal), IsTraced, cancellationToken),
             _ => admin.ChangeMembersAsync(command, member, cancellationToken),
