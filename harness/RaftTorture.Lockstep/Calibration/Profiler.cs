@@ -40,6 +40,8 @@ internal sealed class Profiler(SystemProfile known)
 
     public void NoteSnapshotEntries(int count) => Profile = Profile with { SnapshotEntries = count };
 
+    public void NoteSnapshotsNeedRestart() => Profile = Profile with { SnapshotsNeedRestart = true };
+
     public void NoteSnapshotBytes(long bytes) => Profile = Profile with { SnapshotBytes = bytes };
 
     public void NoteCatchUpCost(CatchUpCost cost) => Profile = Profile with { CatchUpCost = cost };

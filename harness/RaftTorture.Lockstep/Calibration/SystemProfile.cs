@@ -166,6 +166,9 @@ internal sealed record SystemProfile
     /// </summary>
     public int? SnapshotEntries { get; init; }
 
+    /// <summary>Whether writes alone caused no snapshot, so that a node is also restarted and elected again to cause one.</summary>
+    public bool SnapshotsNeedRestart { get; init; }
+
     /// <summary>The bytes that a node needed to catch up from a snapshot of a tiny state; 0 until that is tested.</summary>
     public long SnapshotBytes { get; init; }
 
@@ -262,6 +265,7 @@ internal sealed record SystemProfile
         AppendsOneWriteAtATime = AppendsOneWriteAtATime || after.AppendsOneWriteAtATime,
         VoterWaitNs = after.VoterWaitNs == before.VoterWaitNs ? VoterWaitNs : after.VoterWaitNs,
         SnapshotEntries = SnapshotEntries > after.SnapshotEntries ? SnapshotEntries : after.SnapshotEntries ?? SnapshotEntries,
+        SnapshotsNeedRestart = SnapshotsNeedRestart || after.SnapshotsNeedRestart,
         SnapshotBytes = Math.Max(SnapshotBytes, after.SnapshotBytes),
         CatchUpCost = CatchUpCost?.File is null ? after.CatchUpCost ?? CatchUpCost : CatchUpCost,
         FailsAfterPowerCut = FailsAfterPowerCut || after.FailsAfterPowerCut,
