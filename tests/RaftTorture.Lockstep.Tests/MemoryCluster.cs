@@ -75,7 +75,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
             CanSnapshot = _system.HasOperator,
             CanTransfer = _system.HasOperator,
             CanChangeMembers = _system.HasOperator,
-        CanShutDown = _system.HasOperator,
+        CanShutDown = _system.HasOperator || _system.CompactsAtShutdown,
             JoinsByItself = _system.JoinsByItself,
             LeavesByItself = _system.LeavesByItself,
             AddsBeforeStart = _system.AddsOnlyRunningNodes,

@@ -33,7 +33,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     private bool _hasLostConnectionInFsync, _awaitsReadIndex;
     private LinkHealth _links = new(members.Length);
     private LogIndex _electedAt, _wonAt;
-    private Term? _wonTerm, _stalledTerm;
+    private Term? _wonTerm, _stalledTerm, _compactedInTerm;
     private bool _mayCampaign, _cannotStart, _hasCommitted;
     private MemoryDisk _disk = new();
     private ReplicaStorage _storage = null!;
@@ -188,6 +188,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     public void ShutDown()
     {
         _cannotStart |= system.FailsAfterBusyShutdown && !Leads && Replica.LastIndex > Replica.CommitIndex;
+        if (system.CompactsAtShutdown)
+            TakeSnapshot();
         Exit();
     }
 
@@ -722,6 +724,12 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     {
         Replica.Handle(batch);
         _hasCommitted |= Replica.CommitIndex.Value > 0;
+        if (system.CompactsAtElection && Leads && _compactedInTerm != Replica.Term && Replica.CommitIndex > _wonAt)
+        {
+            _compactedInTerm = Replica.Term;
+            Replica.Handle(new Batch([], [new ClientRequest.Snapshot(++_requests)]));
+        }
+
         _committed = !_holdsFlushes && Replica.CommitIndex == Replica.LastIndex ? Replica.Configuration : _committed;
     }
 

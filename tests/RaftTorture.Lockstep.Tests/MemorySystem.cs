@@ -482,6 +482,12 @@ internal sealed record MemorySystem(string Name)
     /// <summary>A node takes a snapshot by itself after this many entries; 0 for never.</summary>
     public int SnapshotThreshold { get; init; }
 
+    /// <summary>A node takes a snapshot when it shuts down.</summary>
+    public bool CompactsAtShutdown { get; init; }
+
+    /// <summary>A node takes a snapshot when it becomes the leader.</summary>
+    public bool CompactsAtElection { get; init; }
+
     public int EntriesKept { get; init; } = 5;
 
     public bool ReportsSnapshot { get; init; } = true;

@@ -58,6 +58,20 @@ internal sealed class ReachTests
         Operated with { FailsAfterStopWhileForming = true },
         Operated);
 
+    [Test]
+    public void A_snapshot_that_only_a_shutdown_or_an_election_causes_is_installed([Values] bool isAtShutdown)
+    {
+        var correct = MemorySystem.Plain with
+        {
+            HasSnapshots = false,
+            CompactsAtShutdown = isAtShutdown,
+            CompactsAtElection = !isAtShutdown,
+        };
+
+        AssertOnlyShownBy(
+            "install-snapshot/behind", "catch-up/far-behind", correct with { Damage = StateDamage.DropsKeyAtInstall }, correct);
+    }
+
     private static void AssertOnlyShownBy(string episode, string neighbour, MemorySystem faulty, MemorySystem correct)
     {
         Verdict[] verdicts =

@@ -270,6 +270,15 @@ internal sealed class RuleTableTests
         Assert.That(Test("follower-commit", Plain with { ReportsApplied = false, EntryPaddingBytes = padding }).State, Is.EqualTo(state));
 
     [Test]
+    public void A_snapshot_rule_is_tested_on_a_system_that_compacts_only_when_it_shuts_down()
+    {
+        var system = Plain with { HasSnapshots = false, CompactsAtShutdown = true };
+
+        AssertOutcome(Test("snapshot-conflict", system), RuleState.Held, "");
+        Assert.That(Test("snapshot-conflict", system with { IgnoresSnapshotWithinLog = true }, system).State, Is.EqualTo(RuleState.Broken));
+    }
+
+    [Test]
     public void A_rule_does_not_pass_while_one_of_its_cases_was_not_set_up()
     {
         var tally = new RuleTally(Rule.Find("up-to-date")!);

@@ -133,6 +133,30 @@ internal static class WriteActions
         if (c.Abilities.CanSnapshot && before is not null)
             c.Drive(leader, followers, () => leader.Snapshot > before, maxDelay, peersAfter: 0);
         c.AddToTimeline($"{leader} commits {count} writes of {key} with {Names(followers)}, and may compact its log.");
+        c.CompactByRestart(leader, followers);
+    }
+
+    /// <summary>
+    /// Takes a node through the events at which some systems compact: a shutdown, a start, and for a leader the loss and the gain of its
+    /// role. It does nothing if writes cause snapshots.
+    /// </summary>
+    public static void CompactByRestart(this Conductor c, Member node, Member[] peers)
+    {
+        if (!c.Profile.SnapshotsNeedRestart || c.Profile.SnapshotEntries == 0)
+            return;
+        var (hasLed, mayRestart) = (node.Leads, c.Abilities.WhyNoRestart is null && c.Processes.WorstCrash != CrashLimit.None);
+        if (mayRestart && c.Abilities.CanShutDown)
+            c.Processes.ShutDown(node, peers);
+        if (mayRestart)
+            c.Processes.Restart(node, tail: null);
+        if (!hasLed || peers is [])
+            return;
+        foreach (var next in (Member[])[ClusterActions.LeaderAmong(peers) ?? peers[0], node])
+        {
+            Member[] voters = [.. peers.Append(node).Except([next])];
+            if (c.TryElect(next, voters) && c.WriteUntilOk(next, voters, LongestTimeout))
+                c.AddToTimeline($"{next} is elected{c.ForTerm(next)} by {Names(voters)}, and may compact its log.");
+        }
     }
 
     /// <summary>Drives a node until it acknowledges a write of a key that nobody reads.</summary>

@@ -150,6 +150,7 @@ internal static class LogActivities
             () => command is { IsOpen: false, IsOk: false } || CommandActions.HasSnapshot(node, command, before));
         var isTaken = command is { IsOk: true } && !CommandActions.HasNoSnapshots(c);
         c.AddToTimeline(isTaken ? $"{node} takes a snapshot." : $"{node} has time to take a snapshot.");
+        c.CompactByRestart(node, peers);
         return command is null || isTaken;
     }
 
@@ -329,26 +330,34 @@ internal static class LogActivities
         }
     }
 
-    /// <summary>Tries more and more writes until a node catches up from a snapshot. This runs once per sweep.</summary>
+    /// <summary>Tries more and more writes, and then a restart, until a node catches up from a snapshot. This runs once per sweep.</summary>
     public static int LearnSnapshotEntries(EpisodeRun run)
     {
         var (c, leader) = (run.Conductor, run.CurrentLeader ?? run.Leader);
         if (c.Profile.SnapshotEntries != 0)
             CatchUpCost.Learn(c, leader);
         int[] guesses = c.Abilities.CanSnapshot ? [FewestWrites, SomeWrites] : [];
-        foreach (var count in guesses.Concat([Lag.FewWrites, Lag.ManyWrites]).TakeWhile(_ => c.Profile.SnapshotEntries is null))
+        foreach (var count in c.Profile.SnapshotsNeedRestart ? [] : guesses.Concat([Lag.FewWrites, Lag.ManyWrites]))
+            Try(count);
+        if (c.Profile.SnapshotEntries is null)
         {
-            var received = c.Others(leader)[0].CountFrom(leader);
-            var isSnapshot = FallBehindAndCatchUp(run, leader, c.Others(leader)[0], count);
-            if (isSnapshot)
-                c.Profiler.NoteSnapshotBytes(received());
-            if (isSnapshot || count == Lag.ManyWrites)
-                c.Profiler.NoteSnapshotEntries(isSnapshot ? count : 0);
+            c.Profiler.NoteSnapshotsNeedRestart();
+            Try(Lag.FewWrites);
+            c.Profiler.NoteSnapshotEntries(c.Profile.SnapshotEntries ?? 0);
         }
 
         RequirePrerequisite(c.Profile.SnapshotEntries > 0, Lag.NoSnapshots);
 
         // A conflicting tail may be meant to end at the snapshot index. Stored episodes with "tail" but no "entries" assume SomeWrites.
         return Math.Max(c.Profile.SnapshotEntries!.Value, run.Start.Entries ?? (run.Start.HasTail ? SomeWrites : 0));
+
+        void Try(int count)
+        {
+            var received = c.Others(leader)[0].CountFrom(leader);
+            if (c.Profile.SnapshotEntries is not null || !FallBehindAndCatchUp(run, leader, c.Others(leader)[0], count))
+                return;
+            c.Profiler.NoteSnapshotBytes(received());
+            c.Profiler.NoteSnapshotEntries(count);
+        }
     }
 }

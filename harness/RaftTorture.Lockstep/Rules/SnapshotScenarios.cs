@@ -74,6 +74,8 @@ internal static class SnapshotScenarios
         CatchUpCost.Learn(c, leader);
         if (c.Profile.SnapshotEntries is { } known)
             return Math.Min(known * (1 + trial.Attempt), Lag.ManyWrites);
+        if (c.Profile.SnapshotsNeedRestart)
+            return Lag.FewWrites;
         int[] guesses = c.Abilities.CanSnapshot ? [WritesBeforeCommand, Lag.FewWrites] : [Lag.FewWrites];
         return trial.Attempt < guesses.Length ? guesses[trial.Attempt] : Lag.ManyWrites;
     }
@@ -89,8 +91,10 @@ internal static class SnapshotScenarios
         if (evidence is null)
             trial.CancelTest();
         Require(hasCaughtUp, $"{behind} did not catch up");
-        if (c.Profile.SnapshotEntries is null && (evidence is not null || lag.Count == Lag.ManyWrites))
+        if (c.Profile.SnapshotEntries is null && (evidence is not null || c.Profile.SnapshotsNeedRestart))
             c.Profiler.NoteSnapshotEntries(evidence is null ? 0 : lag.Count);
+        else if (c.Profile.SnapshotEntries is null && lag.Count == Lag.ManyWrites)
+            c.Profiler.NoteSnapshotsNeedRestart();
         RequirePrerequisite(c.Profile.SnapshotEntries != 0, Lag.NoSnapshots);
         Require(evidence is not null, $"{lag.Count} writes caused no visible snapshot");
         c.AddToTimeline($"{behind} catches up by installing a snapshot.");
