@@ -74,6 +74,8 @@ public sealed class ManualTests
     /// <summary>Lists the activities that accept a setting, or the others if those are fewer.</summary>
     private static string ActivitiesWith(NumericSetting setting)
     {
+        if (!Activity.All.Any(setting.Applies))
+            return Join(new[] { Activity.OfRules[0], Activity.OfCommand("own") }.Where(setting.Applies).Select(each => $"`{each.Name}`"));
         return Activity.All.Count(setting.Applies) * 2 <= Activity.All.Length ? Join(NamesOf(setting.Applies))
             : $"not {Join(NamesOf(activity => !setting.Applies(activity)))}";
 

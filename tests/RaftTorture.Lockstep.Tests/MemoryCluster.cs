@@ -76,7 +76,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
             CanTransfer = _system.HasOperator,
             CanChangeMembers = _system.HasOperator,
         CanShutDown = _system.HasOperator || _system.CompactsAtShutdown,
-            JoinsByItself = _system.JoinsByItself,
+            OwnCommands = _system.OwnCommand is var (name, hasHeal) ? new Dictionary<string, bool> { [name] = hasHeal } : [],
+        JoinsByItself = _system.JoinsByItself,
             LeavesByItself = _system.LeavesByItself,
             AddsBeforeStart = _system.AddsOnlyRunningNodes,
             IsOrderGuessed = _system.AddsOnlyRunningNodes,
@@ -298,6 +299,12 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public Request Operate(string node, Operation command)
     {
+        if (command.F == Commands.Inject + _system.OwnCommand?.Name || command.F == Commands.Heal + _system.OwnCommand?.Name)
+        {
+            var isDone = command.F != _system.RefusesCommand && _nodes[node].Defragment();
+            return new Request(node, command) { Completion = isDone ? new Completion.Ok(Value.Absent) : new Completion.Unknown("refused") };
+        }
+
         if (command.F == Commands.Shutdown)
         {
             Step(_nodes[node].ShutDown);

@@ -40,7 +40,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     private long _ns, _replicaMs, _startedMs, _requests, _applied, _term, _lostEntries, _deafUntilMs;
     private bool _holdsFlushes, _isHanging, _isDying, _isOpening, _joins, _listsAll, _isWedged, _wasAskedToVote, _hasHeardNewLeader;
     private long _askedMs = long.MinValue / 2, _votedMs = long.MinValue / 2, _stalledMs, _renewedMs;
-    private long? _unansweredTransferMs, _limitedSinceMs;
+    private long? _defragmentedMs, _unansweredTransferMs, _limitedSinceMs;
     private NodeId? _lastKnownLeader;
     private string[] _forgotten = [];
     private Configuration? _committed;
@@ -157,6 +157,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     public bool Stop(PowerTail? tail)
     {
         _cannotStart |= system.FailsAfterStopWhileForming && !_joins && !_hasCommitted && Replica.Term.Value > 0;
+        _cannotStart |= system.DefragmentsInPlace && NowMs - _defragmentedMs < 100;
         _isDying = true;
         StallFsyncs(false);
         _isDying = false;
@@ -183,6 +184,14 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         _asked.Clear();
         _unapplied.Clear();
         return isTorn;
+    }
+
+    /// <returns>Whether the node has done so.</returns>
+    public bool Defragment()
+    {
+        _lostEntries += system.DefragmentsBadlyWhileBehind && Replica.LastIndex < cluster.Leader?.Replica.CommitIndex ? 1 : 0;
+        _defragmentedMs = NowMs;
+        return IsUp;
     }
 
     public void ShutDown()

@@ -432,6 +432,18 @@ internal sealed record MemorySystem(string Name)
     /// <summary>A bug: a founding node cannot start again if it stops in a term before it has ever committed an entry.</summary>
     public bool FailsAfterStopWhileForming { get; init; }
 
+    /// <summary>An entry of <c>faults</c>, which rewrites the files of a node; null for none.</summary>
+    public (string Name, bool HasHeal)? OwnCommand { get; init; }
+
+    /// <summary>The injection or the heal of the <see cref="OwnCommand"/>, if that always fails.</summary>
+    public string? RefusesCommand { get; init; }
+
+    /// <summary>A bug: the <see cref="OwnCommand"/> damages the state of a follower that is behind its leader.</summary>
+    public bool DefragmentsBadlyWhileBehind { get; init; }
+
+    /// <summary>A bug: a node cannot start again if it stops within 100 ms of the <see cref="OwnCommand"/>.</summary>
+    public bool DefragmentsInPlace { get; init; }
+
     /// <summary>A bug: a node ignores the part of a snapshot beyond this size.</summary>
     public int? MaxSnapshotBytes { get; init; }
 

@@ -72,6 +72,40 @@ internal sealed class ReachTests
             "install-snapshot/behind", "catch-up/far-behind", correct with { Damage = StateDamage.DropsKeyAtInstall }, correct);
     }
 
+    [Test]
+    public void Only_an_own_command_during_a_catch_up_shows_a_bug_in_it([Values] bool hasHeal)
+    {
+        var correct = Operated with { OwnCommand = ("defragment", hasHeal) };
+
+        AssertOnlyShownBy(
+            "catch-up/behind: command/defragment at message 1",
+            "catch-up/behind: command/defragment at end",
+            correct with { DefragmentsBadlyWhileBehind = true },
+            correct);
+    }
+
+    [Test]
+    public void The_search_finds_a_crash_during_an_own_command()
+    {
+        var correct = Operated with { OwnCommand = ("defragment", HasHeal: false) };
+
+        var finding = Search(correct with { DefragmentsInPlace = true }, correct, "command/defragment", episodes: 20).Triage.Findings[0];
+
+        Assert.That(EpisodeTriggers.Of(finding.Failure.Episodes), Is.EqualTo(TriggerClass.OwnCommand | TriggerClass.Restart));
+        Assert.That(Search(correct, correct, "command/defragment", episodes: 20).Ledger.Decide(true), Is.EqualTo(Validity.Valid));
+    }
+
+    [TestCase("catch-up/behind: command/seal at message 1", Commands.Inject + "seal")]
+    [TestCase("catch-up/behind: command/seal at message 1", Commands.Heal + "seal")]
+    [TestCase("catch-up/behind: command/other at message 1", null)]
+    [TestCase("command/seal", null)]
+    public void An_own_command_that_fails_or_cannot_run_does_not_pass(string episode, string? refused)
+    {
+        var (verdict, _, _) = RunEpisodes(Operated with { OwnCommand = ("seal", HasHeal: true), RefusesCommand = refused }, episode);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Unknown), verdict.Summary);
+    }
+
     private static void AssertOnlyShownBy(string episode, string neighbour, MemorySystem faulty, MemorySystem correct)
     {
         Verdict[] verdicts =

@@ -43,7 +43,7 @@ internal sealed class AppliedIndexCheck(Conductor c) : IClusterCheck
         {
             _highest[node] = highest with { Index = applied };
         }
-        else if (node.HasDiskFailed || ServerOf(node) != highest.ServerId)
+        else if (node.HasDiskFailed || c.HasRunOwnCommand || ServerOf(node) != highest.ServerId)
         {
             _highest.Remove(node);
             c.Checks.Waive(Waivers.AppliedReset);

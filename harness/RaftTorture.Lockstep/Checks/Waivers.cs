@@ -47,7 +47,7 @@ internal static class Waivers
         }),
         AppliedDips = Add(new("applied-dips", AppliedIndexCheck.Definition, "it decreased, but only for a moment") { Abandons = true }),
         AppliedReset = Add(new("applied-reset", AppliedIndexCheck.Definition,
-            "a supervisor had restarted the node, or its disk had failed")),
+            "a supervisor had restarted the node, its disk had failed, or a custom fault had run")),
 
         AnySuccessor = Add(new("any-successor", TransferCheck.Definition, "'named-successor' is off")
         {

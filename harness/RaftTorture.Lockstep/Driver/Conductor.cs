@@ -90,6 +90,9 @@ internal sealed class Conductor
     /// <summary>Whether any fault has been injected into this cluster.</summary>
     public bool WasDisturbed { get; set; }
 
+    /// <summary>Whether this scenario has run a command of the target file's <c>faults</c>, which may reset a node's state machine.</summary>
+    public bool HasRunOwnCommand { get; set; }
+
     /// <summary>Whether the cluster is still being set up, so that its nodes must not be queried.</summary>
     public bool IsBootstrapping { get; set; }
 
@@ -147,6 +150,7 @@ internal sealed class Conductor
             (node.TickedNs, node.CausalNs, node.ReconnectTicks, node.HasSentSnapshot, node.WasReplaced) = (0, 0, 0, false, false);
         Checks.Reset(keepsWarnings: !HasBegunScenario);
         (EarlierWrites, HasBegunScenario, Processes.Crashes) = (Clients.Writes, true, TriggerClass.None);
+        HasRunOwnCommand = false;
         Checks.Publish(new ClusterEvent.ScenarioStarted());
         foreach (var burst in Network.Held)
             burst.SentAtNs = 0;

@@ -255,6 +255,9 @@ internal sealed record LockstepAbilities(
     /// <summary>Whether a node can get its stop signal, and stays a member then.</summary>
     public bool CanShutDown { get; init; }
 
+    /// <summary>The names of the system's own faults, each with whether it has a heal.</summary>
+    public IReadOnlyDictionary<string, bool> OwnCommands { get; init; } = new Dictionary<string, bool>();
+
     /// <summary>Whether a new member must be added before it starts. Otherwise it starts first.</summary>
     public bool AddsBeforeStart { get; init; }
 
@@ -317,6 +320,9 @@ internal static class Commands
 
     /// <summary>Sends the stop signal, and does not wait for the exit.</summary>
     public const string Shutdown = "shutdown";
+
+    /// <summary>These precede the name of one of the system's own faults.</summary>
+    public const string Inject = "inject ", Heal = "heal ";
 }
 
 /// <summary>The members that a node reports. Each list is sorted.</summary>

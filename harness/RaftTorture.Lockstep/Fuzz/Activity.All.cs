@@ -215,11 +215,21 @@ public sealed partial record Activity
                Rule = rule,
                MinNodes = rule.NodeCount,
                Prerequisites = rule.NeedsSnapshots ? Snapshots : ActivityPrerequisites.None,
-               Settings = Basic | Scenario,
+               Settings = Basic | Scenario | AnyNode,
                EndsWithRestart = rule.RestartsNodes,
-               Boundaries = (start, _) => RuleActivity.AtOtherNodes(start, rule),
+               Boundaries = (start, _) => start.AtOtherNodes(rule.NodeCount),
            },
     ];
+
+    /// <param name="name">One of <see cref="LockstepAbilities.OwnCommands"/>.</param>
+    public static Activity OfCommand(string name) =>
+        new(OwnCommands.Name, name, TriggerClass.OwnCommand, $"A node gets the command {name} of the target file.")
+        {
+            Script = run => OwnCommands.Run(run, name),
+            OwnCommand = name,
+            Settings = WithoutLag | AnyNode,
+            Boundaries = (start, _) => start.AtOtherNodes(2),
+        };
 
     private static Activity OfSnapshot(string start, string description, Func<EpisodeRun, Member> node, int earlier) =>
         new("take-snapshot", start, Snapshot | PowerCut, description)

@@ -32,6 +32,9 @@ public sealed partial record Activity(string Name, string Start, TriggerClass Tr
     /// <summary>The rule whose scenario it runs; null for any other activity.</summary>
     internal Rule? Rule { get; private init; }
 
+    /// <summary>The one of <see cref="LockstepAbilities.OwnCommands"/> that it runs; null for any other activity.</summary>
+    internal string? OwnCommand { get; private init; }
+
     /// <summary>The operator command that it needs; null for none.</summary>
     internal string? Command { get; init; }
 
@@ -80,12 +83,18 @@ public sealed partial record Activity(string Name, string Start, TriggerClass Tr
 
     /// <param name="names">Each is a name, a name with a starting state, or <see cref="Any"/> for the activities of the suite.</param>
     public static IEnumerable<Activity> Select(IReadOnlyCollection<string> names) =>
-        from activity in All.Concat(OfRules)
-        where (names.Contains(Any) && activity.Rule is null) || names.Contains(activity.Name) || names.Contains(activity.Id)
+        from activity in All.Concat(OfRules).Union(names.Select(Find).OfType<Activity>())
+        where (names.Contains(Any) && All.Contains(activity)) || names.Contains(activity.Name) || names.Contains(activity.Id)
         select activity;
 
     /// <returns>Null if no activity has this id.</returns>
-    public static Activity? Find(string? id) => All.Concat(OfRules).FirstOrDefault(activity => activity.Id == id);
+    public static Activity? Find(string? id) =>
+        OwnCommands.NameIn(id) is { } name ? OfCommand(name) : All.Concat(OfRules).FirstOrDefault(activity => activity.Id == id);
+
+    /// <summary>The id identifies an activity, because those of <see cref="OfCommand"/> are created anew.</summary>
+    public bool Equals(Activity? other) => (Name, Start) == (other?.Name, other?.Start);
+
+    public override int GetHashCode() => HashCode.Combine(Name, Start);
 
     public override string ToString() => Id;
 
@@ -97,6 +106,7 @@ public sealed partial record Activity(string Name, string Start, TriggerClass Tr
         : Command == Commands.Transfer && !abilities.CanTransfer ? "needs 'transfer' under 'operator' in the target file"
         : Command == Commands.Snapshot && !abilities.CanSnapshot ? "needs 'snapshot' under 'operator' in the target file"
         : Command == Commands.Remove && !abilities.CanChangeMembers ? "needs 'remove' and 'add' under 'operator' in the target file"
+        : OwnCommand is { } own && abilities.OwnCommands.GetValueOrDefault(own, true) ? $"needs '{own}' under 'faults', without a 'heal'"
         : NeedsRestarts && abilities.WhyNoRestart is { } why ? $"needs restarts, but {WorldCatalog.WithoutAdviceToOmit(why)}"
         : IsRecovery && !abilities.OwnsClocks ? "needs disk calls as steps, but this machine cannot trace the nodes"
         : NeedsTracer && !abilities.OwnsClocks ? "needs the tracer, which does not work on this machine"

@@ -134,6 +134,8 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
         var start = attempt < 2 ? StartingState.WithClients(activity) : StartingState.Default;
         if (activity.Rule is not null && attempt > 0)
             start = start.With(StartingState.TrialNumber, $"{attempt}"); // The variants and approaches suit different systems.
+        if (activity.OwnCommand is not null && attempt % 2 == 1)
+            start = start.With(StartingState.NodeNumber, "1"); // A follower may refuse the command.
         if (activity.TestsScale && !NeedsSmallSteps)
         {
             start = StartingState.Default.With(StartingState.Step, $"{Uptime.SearchStepSeconds}")
@@ -278,7 +280,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     {
         _testsWithoutCure += counting.Episode.HasRestart ? 0 : 1;
         (_counted, IsUntestable) = (counting, false);
-        Possible = [.. FuzzFault.All.Intersect(counting.PossibleFaults)];
+        Possible = counting.PossibleFaults;
         Faults =
         [
             .. from seen in activity.IsWalk ? [] : Steps

@@ -62,7 +62,7 @@ internal sealed class CoverageClass(string fault, string step, StartingState sta
     public static string FaultOf(string key)
     {
         var name = key.Split(' ')[0];
-        return FuzzFault.All.FirstOrDefault(fault => fault.Name == name)?.Class ?? name;
+        return FuzzFault.Find(name)?.Class ?? name;
     }
 
     /// <summary>Takes over its age, and the state that it had if the search was interrupted.</summary>

@@ -61,7 +61,8 @@ public sealed record Episode(Activity Activity, ImmutableArray<FaultAt> Faults)
         var parts = text.Split(':', 2, StringSplitOptions.TrimEntries);
         var head = parts[0].Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var activity = Activity.Find(head.FirstOrDefault())
-            ?? throw Refusal($"unknown activity '{head.FirstOrDefault()}': choose from {string.Join(", ", Activity.All)}, rule/NAME");
+            ?? throw Refusal($"unknown activity '{head.FirstOrDefault()}': choose from {string.Join(", ", Activity.All)}, "
+                + "rule/NAME, command/NAME");
         var start = StartingState.Parse(activity, head[1..], Refusal);
         if (parts.Length > 1 && !activity.TakesFaults)
             throw Refusal($"{activity.Name} takes no faults");
@@ -93,8 +94,8 @@ public sealed record Episode(Activity Activity, ImmutableArray<FaultAt> Faults)
                 throw Refusal($"'{words.Trim()}' must be a fault at 'message N', 'repeat N', 'disk N', 'sync-write N', 'event N' or 'end', "
                     + $"as in '{Example}'");
             var faults = FuzzFault.All.Where(each => each.Steps != StepKind.Move).ToList();
-            var fault = faults.Find(each => each.Name == name)
-                ?? throw Refusal($"unknown fault '{name}': choose from {string.Join(", ", faults)}");
+            if (FuzzFault.Find(name) is not { Steps: not StepKind.Move } fault)
+                throw Refusal($"unknown fault '{name}': choose from {string.Join(", ", faults)}, command/NAME");
             if (activity.IsRecovery && !fault.Suits(activity))
                 throw Refusal(
                     $"{name} cannot be injected at startup: choose from {string.Join(", ", faults.Where(e => e.Suits(activity)))}");

@@ -151,6 +151,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
             return RunScenario(episode);
         }
 
+        var own = c.Abilities.OwnCommands.Keys.Order(StringComparer.Ordinal).Select(FuzzFault.OfCommand);
         var whyNot = whyFailed ?? run.WhyNotTriggered() ?? (gap is null ? null : WithConnections($"in the final checks, {gap}"))
             ?? c.WhyInconclusive;
         return (new EpisodeOutcome(run.AsRun, whyNot)
@@ -165,7 +166,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
             ComparesStates = run.States.IsPossible,
             HasUncheckedRestart = run.HasUncheckedRestart,
             ElapsedNs = c.Cluster.ElapsedNs - startNs,
-            PossibleFaults = episode.Activity.TestsScale ? [] : [.. FuzzFault.All.Where(IsPossible)],
+            PossibleFaults = episode.Activity.TestsScale ? [] : [.. FuzzFault.All.Concat(own).Where(IsPossible)],
             Summary = run.Summary,
             NeedsSmallSteps = run.NeedsSmallSteps,
             CheckOutcomes = [.. c.Checks.Outcomes],
@@ -210,6 +211,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
             : needsExactSize && c.All.Length > episode.Activity.MinNodes ? $"needs {episode.Activity.MinNodes} nodes, not {c.All.Length}"
             : impossible is { NeedsPowerCut: true } && c.Abilities.WhyNoPowerCut is { } why
                 ? $"needs a power cut, but {WorldCatalog.WithoutAdviceToOmit(why)}"
+            : impossible is { Trigger: TriggerClass.OwnCommand } ? $"needs {impossible} under 'faults' in the target file"
             : impossible is not null ? $"{impossible} needs restarts or a command under 'operator' that this system lacks"
             : episode.Start.EarlierEvents.Select(each => each.Past).FirstOrDefault(past => !past.IsPossible(c.Abilities)) is { } past
                 ? $"{past} needs restarts or a command under 'operator' that this system lacks"

@@ -200,10 +200,26 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
 
     public override string ToString() => Name;
 
+    /// <summary>The name identifies a fault, because those of <see cref="OfCommand"/> are created anew.</summary>
+    public bool Equals(FuzzFault? other) => Name == other?.Name;
+
+    public override int GetHashCode() => Name.GetHashCode(StringComparison.Ordinal);
+
+    /// <param name="name">One of <see cref="LockstepAbilities.OwnCommands"/>.</param>
+    internal static FuzzFault OfCommand(string name) =>
+        new($"{OwnCommands.Name}/{name}", Disk | Message | Event | End, OwnCommand, OperationClass)
+        {
+            Inject = run => OwnCommands.Inject(run, name),
+        };
+
+    /// <returns>Null if no fault has this name.</returns>
+    internal static FuzzFault? Find(string name) =>
+        OwnCommands.NameIn(name) is { } own ? OfCommand(own) : All.FirstOrDefault(fault => fault.Name == name);
+
     internal static FuzzFault Named(string name) => All.First(fault => fault.Name == name);
 
     /// <summary>Returns its coverage class at a step. A search tries every class before a second fault of the same class.</summary>
-    internal string ClassAt(SeenStep seen) => BreaksLargeMessages && seen.IsLarge ? Name : Class;
+    internal string ClassAt(SeenStep seen) => (BreaksLargeMessages && seen.IsLarge) || Trigger == OwnCommand ? Name : Class;
 
     /// <summary>The values of <see cref="Class"/>, which reports call the kinds of faults.</summary>
     internal static IEnumerable<string> Classes => All.Select(fault => fault.Class).Distinct();
@@ -217,8 +233,9 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         var lacksRestart = (Restarts || Command == Commands.Remove) && abilities.WhyNoRestart is not null;
         var lacksPowerCut = NeedsPowerCut && abilities.WhyNoPowerCut is not null;
         var joinsTooEarly = Command == Commands.Remove && Prepare is not null && abilities.JoinsByItself;
-        var lacksShutdown = Class == ShutdownClass && !abilities.CanShutDown;
-        return abilities.Has(Command) && !lacksRestart && !lacksPowerCut && !joinsTooEarly && !lacksShutdown;
+        var lacksCommand = OwnCommands.NameIn(Name) is { } own ? !abilities.OwnCommands.ContainsKey(own)
+            : Class == ShutdownClass && !abilities.CanShutDown;
+        return abilities.Has(Command) && !lacksRestart && !lacksPowerCut && !joinsTooEarly && !lacksCommand;
     }
 
     /// <summary>Whether a search tries it in an activity. Membership changes have starting states of their own for a bystander.</summary>

@@ -196,7 +196,7 @@ internal static class LeaderActivities
         {
             run.RunActivity(node, peer, beginning, isDone, until => c.Elapse(run.Reachable, 4 * LongestTimeout, until));
         }
-        catch (SetupFailedException) when (!run.IsDisturbed && !run.States.HasCancelledRestart)
+        catch (SetupFailedException) when (!run.IsDisturbed && !run.States.HasCancelledRestart && !run.SkipsFinalChecks)
         {
             c.AddToTimeline($"{beginning}.");
             c.AwaitWrite(c.Others(absent));

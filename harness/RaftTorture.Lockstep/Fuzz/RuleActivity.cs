@@ -3,14 +3,6 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// <summary>Runs the scenario of a rule as an activity. After a fault its own evidence is void, and the general checks decide.</summary>
 internal static class RuleActivity
 {
-    /// <summary>Returns the starting states in which the steps are those of each other node.</summary>
-    public static StartingState[] AtOtherNodes(StartingState start, Rule rule) =>
-    [
-        .. from node in Enumerable.Range(1, rule.NodeCount).Reverse()
-           where node != start.Node
-           select start.With(StartingState.NodeNumber, $"{node}"),
-    ];
-
     public static void Run(EpisodeRun run)
     {
         var (c, rule) = (run.Conductor, run.Activity.Rule!);
@@ -48,7 +40,7 @@ internal static class RuleActivity
             if (scenario.Run() is { IsSetUp: false } result && !run.IsDisturbed && run.Start.WorstCrash == CrashLimit.Any)
                 failure = new(result.Summary) { LacksPrerequisite = result.IsUntestable };
         }
-        catch (SetupFailedException failed) when (!run.States.HasCancelledRestart)
+        catch (SetupFailedException failed) when (!run.States.HasCancelledRestart && !run.SkipsFinalChecks)
         {
             if (run.IsDisturbed)
                 c.AddToTimeline($"The scenario ends here: {failed.Message}.");

@@ -76,7 +76,7 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
             "The number of failed calls or writes. Default: 300 calls, or 600 writes (32 with a client program)."),
         new(TrialNumber, ActivitySettings.Scenario, Min: 0, MaxRandom: 0, Max: 9999,
             "The variant of the scenario, as with `rules --trial`. Default: 0."),
-        new(NodeNumber, ActivitySettings.Scenario, Min: 1, MaxRandom: 0, Max: 5,
+        new(NodeNumber, ActivitySettings.AnyNode, Min: 1, MaxRandom: 0, Max: 5,
             "The node that has the steps. The first leader is 1. Default: 2."),
         new(Shared, ActivitySettings.Shared, Min: 1, MaxRandom: 100, MaxEntries,
             "The number of uncommitted entries of 4 kB before the conflict, which all nodes have."),
@@ -98,7 +98,7 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     /// <inheritdoc cref="RuleTest.Number"/>
     public int Trial => Number(TrialNumber) ?? 0;
 
-    /// <summary>Which node of a rule's scenario has the steps, from 1.</summary>
+    /// <summary>Which node has the steps, from 1.</summary>
     public int Node => Number(NodeNumber) ?? 2;
 
     /// <summary>How many entries precede a conflict that all nodes have, but that the deposed leader has not committed.</summary>
@@ -199,6 +199,10 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     /// <summary>Returns this starting state, and the <see cref="Activity.Boundaries"/> that follow from it.</summary>
     public StartingState[] AndBoundaries(Activity activity, SystemProfile profile) => [this, .. activity.Boundaries(this, profile)];
 
+    /// <summary>Returns the starting states in which the steps are those of each other node, the last one first.</summary>
+    public StartingState[] AtOtherNodes(int count) =>
+        [.. Enumerable.Range(1, count).Reverse().Where(node => node != Node).Select(node => With(NodeNumber, $"{node}"))];
+
     public StartingState With(string name, string value) => new(Without(name).Settings.Add((name, value)));
 
     public StartingState Without(string name) => new(Settings.RemoveAll(each => each.Name == name));
@@ -250,6 +254,7 @@ internal enum ActivitySettings
     Failures = 1 << 12,
     Scenario = 1 << 13,
     Shared = 1 << 14,
+    AnyNode = 1 << 15,
 
     Basic = Swap | EarlierEvents,
     Usual = Basic | Lag | Values | Buffers | ClientLoad,

@@ -7,38 +7,53 @@ using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Plans;
+using YamlDotNet.RepresentationModel;
 
 namespace RaftTorture.Systems.Described;
 
 /// <summary>A fault of a target file: commands that run on the machine of the harness, with the placeholders of a node.</summary>
-/// <param name="Heal">Empty if the fault ends by itself.</param>
-/// <param name="Probe">Exits with 0 while the effect can be seen.</param>
-internal sealed record FaultCommands(
-    string Name, ImmutableArray<Argument> Inject, ImmutableArray<Argument> Heal, ImmutableArray<Argument> Probe)
+/// <param name="Heal">Null if the fault ends by itself.</param>
+/// <param name="Probe">Exits with 0 while the effect can be seen. Empty for a fault that only lockstep runs.</param>
+internal sealed record FaultCommands(string Name, OperatorCommand Inject, OperatorCommand? Heal, ImmutableArray<Argument> Probe)
 {
+    private const string Pid = "pid";
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
+    /// <summary>Whether it acts on the node's process. Lockstep controls that process, and cannot step one that is stopped.</summary>
+    public bool NamesProcess =>
+        Inject.Arguments.SelectMany(argument => argument.Words).Any(word => word.Text.Contains($"{{{Pid}", StringComparison.Ordinal));
+
     /// <exception cref="PlanException">A fault lacks a command, or has a name that is not allowed.</exception>
-    public static ImmutableArray<FaultCommands> Parse(YamlFieldReader? faults, TemplateParser words) =>
+    public static ImmutableArray<FaultCommands> Parse(YamlFieldReader? faults, TemplateParser words, bool hasClient) =>
     [
         .. (faults?.Names ?? []).Select(name =>
         {
             var fields = faults!.Fields(name)!.Only("inject", "heal", "probe");
-            var fault = new FaultCommands(name, Command("inject"), Command("heal"), Command("probe"));
-            return NemesisCatalog.WhyNoCustomName(name) is { } why ? throw fields.Refusal($"the name of a fault {why}")
-                : fault.Inject.IsEmpty ? throw fields.Refusal($"{name} needs an 'inject': the command that applies it")
-                : fault.Probe.IsEmpty ? throw fields.Refusal($"{name} needs a 'probe': a command that exits 0 while the fault is active")
-                : fault;
+            if (NemesisCatalog.WhyNoCustomName(name) is { } why)
+                throw fields.Refusal($"the name of a fault {why}");
+            var inject = Command("inject") ?? throw fields.Refusal($"{name} needs an 'inject': the command that applies it");
+            var fault = new FaultCommands(name, inject, Command("heal"), words.Arguments(fields, "probe", Pid));
+            if (fault.Probe.IsEmpty && (fault.Heal is not null || fault.NamesProcess))
+                throw fields.Refusal($"{name} needs a 'probe': a command that exits 0 while the fault is active");
+            return fault;
 
-            ImmutableArray<Argument> Command(string field) => words.Arguments(fields, field, "pid");
+            OperatorCommand? Command(string field)
+            {
+                if (fields.Find(field) is not YamlMappingNode)
+                    return words.Arguments(fields, field, Pid) is [_, ..] arguments ? new(arguments) : null;
+                return hasClient ? OperatorCommands.ParseClientLine(fields.Fields(field)!.Only("client"), words, [])
+                    : throw fields.Refusal(field, "is a line for the client program, but the file has no 'client'");
+            }
         }),
     ];
 
-    public CustomFault ToFault(TargetFile target)
+    /// <param name="errors">Receives what the client program writes to its standard error.</param>
+    public CustomFault ToFault(TargetFile target, ClientErrorOutput errors)
     {
         return new CustomFault(Name, (node, cancellationToken) => RequireAsync(Inject, node, cancellationToken), ProbeAsync)
         {
-            Heal = Heal.IsEmpty ? null : (node, cancellationToken) => RequireAsync(Heal, node, cancellationToken),
+            Heal = Heal is null ? null : (node, cancellationToken) => RequireAsync(Heal, node, cancellationToken),
         };
 
         // A probe that hangs or cannot be started has observed nothing, so it must not confirm a heal.
@@ -48,15 +63,18 @@ internal sealed record FaultCommands(
             return result.ExitCode is { } code ? code == 0 : throw new ClusterException(result.WhyFailed!);
         }
 
-        async Task RequireAsync(ImmutableArray<Argument> command, FaultedNode node, CancellationToken cancellationToken)
+        async Task RequireAsync(OperatorCommand command, FaultedNode node, CancellationToken cancellationToken)
         {
-            if ((await RunAsync(command, node, cancellationToken)).WhyFailed is { } why)
+            var why = command.IsClientLine
+                ? await new CommandAdminApi(target, node.Endpoint, node.All, errors).RunAsync(command, node.Endpoint.Node, cancellationToken)
+                : (await RunAsync(command.Arguments, node, cancellationToken)).WhyFailed;
+            if (why is not null)
                 throw new ClusterException(why);
         }
 
         Task<CommandResult> RunAsync(ImmutableArray<Argument> command, FaultedNode node, CancellationToken cancellationToken) =>
             RunWords.TryRunAsync(
-                [.. NodeWords.Fill(command, target, node.Endpoint, node.All, ("pid", $"{node.ProcessId}"))], Timeout, cancellationToken);
+                [.. NodeWords.Fill(command, target, node.Endpoint, node.All, (Pid, $"{node.ProcessId}"))], Timeout, cancellationToken);
     }
 }
 

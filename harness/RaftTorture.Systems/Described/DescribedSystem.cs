@@ -61,7 +61,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         {
             Title = target.Name,
             Checkout = target.Checkout,
-            HasCustomCommands = !target.Faults.IsEmpty || !target.Checkers.IsEmpty,
+            HasCustomCommands = target.Faults.Any(fault => !fault.Probe.IsEmpty) || !target.Checkers.IsEmpty,
             Options = options,
             ComposeNodes = target.Containers.Compose?.Nodes,
             NeedsImages = needsImages,
@@ -146,7 +146,11 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
     private bool CreatesInOneRequest => CasCreatesKeys && target.Operations.GetValueOrDefault(Functions.Cas)?.Uses("revision") is false;
 
-    public ImmutableArray<CustomFault> Faults => [.. target.Faults.Select(commands => commands.ToFault(target))];
+    public ImmutableArray<CustomFault> Faults =>
+        [.. target.Faults.Where(fault => !fault.Probe.IsEmpty).Select(fault => fault.ToFault(target, _clientErrorOutput))];
+
+    public ImmutableArray<CustomFault> LockstepFaults =>
+        [.. target.Faults.Where(fault => !fault.NamesProcess).Select(fault => fault.ToFault(target, _clientErrorOutput))];
 
     public bool CanShareAddress => Hooks is not null;
 

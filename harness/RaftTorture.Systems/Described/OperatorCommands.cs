@@ -100,6 +100,10 @@ internal static class OperatorCommands
         _ => false,
     };
 
+    /// <param name="more">The placeholders that it may have besides those of a node.</param>
+    public static OperatorCommand ParseClientLine(YamlFieldReader line, TemplateParser words, string[] more) =>
+        new([new Argument([words.Template(line, Client, line.Demand(Client), more)], IsForEachOther: false)], IsClientLine: true);
+
     private static OperatorCommand Parse(YamlFieldReader fields, string name, TemplateParser words, OperationFormParser forms)
     {
         var more = name is Snapshot or Join ? [] : MemberWords;
@@ -114,7 +118,7 @@ internal static class OperatorCommands
             return new([], Signal: line.Choice(Signal, [.. OperationSettings.StopSignals]));
         if (line.Has("grpc"))
             return new([], Call: forms.Request(line, more));
-        return new([new Argument([words.Template(line, Client, line.Demand(Client), more)], IsForEachOther: false)], IsClientLine: true);
+        return ParseClientLine(line, words, more);
     }
 }
 
@@ -145,10 +149,9 @@ internal sealed class CommandAdminApi(TargetFile target, NodeEndpoint endpoint, 
 
     public void RenewId() => target.Run.Replacements.AddOrUpdate(endpoint.Node, 1, (_, count) => count + 1);
 
-    private async Task<AdminReply> AskAsync(string name, string member, CancellationToken cancellation)
+    /// <returns>Null if the command has succeeded, or else the reason.</returns>
+    public async Task<string?> RunAsync(OperatorCommand command, string member, CancellationToken cancellation)
     {
-        if (!target.Operator.TryGetValue(name, out var command))
-            return new AdminReply.Refused($"'operator' has no '{name}'");
         var words = NodeWords.ForMember(member, target, endpoint, all);
         string[] line = [.. command.Arguments.SelectMany(argument => argument.Words).Select(word => word.Fill(words))];
         using var limit = StepClock.WithTimeout(Timeout, cancellation);
@@ -159,6 +162,14 @@ internal sealed class CommandAdminApi(TargetFile target, NodeEndpoint endpoint, 
             _ => (await RunWords.TryRunAsync(line, Timeout, cancellation)).WhyFailed,
         };
         cancellation.ThrowIfCancellationRequested();
+        return why;
+    }
+
+    private async Task<AdminReply> AskAsync(string name, string member, CancellationToken cancellation)
+    {
+        if (!target.Operator.TryGetValue(name, out var command))
+            return new AdminReply.Refused($"'operator' has no '{name}'");
+        var why = await RunAsync(command, member, cancellation);
         if (why is null && name == OperatorCommands.Snapshot)
             Monitor?.RecordSnapshotCommand();
         return why is null ? new AdminReply.Ok() : new AdminReply.Unknown($"'{name}' of 'operator': {why}");

@@ -96,7 +96,7 @@ internal static class TargetYaml
             OnceStarted = words.Arguments(steps, "once"),
             Restarted = words.Arguments(steps, "restart"),
             ConfigFiles = ConfigFilesOf(fields.Fields("config-files"), words),
-            Faults = FaultCommands.Parse(fields.Fields("faults"), words),
+            Faults = FaultCommands.Parse(fields.Fields("faults"), words, fields.Has("client")),
             Checkers = CheckersOf(fields.Fields("checkers"), words),
             Operator = OperatorCommands.Parse(fields.Fields("operator"), words, forms),
             RemovedMembersRun = OperatorCommands.RemovedMembersRun(fields.Fields("operator")),

@@ -1,6 +1,7 @@
 using RaftTorture.Kv.Api;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Lockstep;
+using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Lockstep;
 using RaftTorture.Systems;
 using RaftTorture.Worlds.Faults;
@@ -23,6 +24,13 @@ internal sealed class ClusterOperator(
     /// <summary>Only the tracer tells at which step a node has exited.</summary>
     public bool CanShutDown => IsTraced && members.LeaveSignal != StopSignal;
 
+    /// <summary>The system's own faults.</summary>
+    public required IReadOnlyList<CustomFault> Faults { get; init; }
+
+    public required Func<string, FaultedNode> FaultedNodeOf { get; init; }
+
+    public IReadOnlyDictionary<string, bool> OwnCommands => Faults.ToDictionary(fault => fault.Name, fault => fault.Heal is not null);
+
     public bool AddsBeforeStart => members.AddsBeforeStart;
 
     public bool IsOrderGuessed => members is { IsGuessed: true, JoinsByItself: false };
@@ -37,6 +45,8 @@ internal sealed class ClusterOperator(
 
     public async Task<string?> RunAsync(string node, string command, string member, CancellationToken cancellationToken)
     {
+        if (Faults.FirstOrDefault(each => command == Commands.Inject + each.Name || command == Commands.Heal + each.Name) is { } own)
+            return await RunAsync(command == Commands.Inject + own.Name ? own.Inject : own.Heal!, node, cancellationToken);
         var admin = nodeOf(node).Admin;
         var reply = await (command switch
         {
@@ -78,5 +88,18 @@ internal sealed class ClusterOperator(
         _wiped.Remove(node);
         var how = new StartHow(Joins: true) { Unnamed = members.JoinsWithExactMembers ? [.. _wiped] : [] };
         return starter.StartAsync(nodeOf(node), how, cancellationToken);
+    }
+
+    private async Task<string?> RunAsync(Func<FaultedNode, CancellationToken, Task> command, string node, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await command(FaultedNodeOf(node), cancellationToken);
+            return null;
+        }
+        catch (ClusterException failed)
+        {
+            return failed.Message;
+        }
     }
 }

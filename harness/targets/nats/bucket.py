@@ -136,6 +136,15 @@ def step_down(connection: Connection) -> str:
     return "FAIL " + json.dumps(answer["error"]) if "error" in answer else "OK"
 
 
+def change_limit(connection: Connection) -> str:
+    """Switches the stream between no limit of messages and one that no test reaches."""
+    answer = connection.request(f"$JS.API.STREAM.INFO.{STREAM}", b"")
+    if "error" not in answer:
+        settings = {**answer["config"], "max_msgs": 10**9 if answer["config"]["max_msgs"] < 0 else -1}
+        answer = connection.request(f"$JS.API.STREAM.UPDATE.{STREAM}", json.dumps(settings).encode())
+    return "FAIL " + json.dumps(answer["error"]) if "error" in answer else "OK"
+
+
 def monitor(host: str, port: str, path: str) -> dict:
     """A page of the monitoring port; empty if the server does not have it."""
     with socket.create_connection((host, int(port)), timeout=2) as connection:
@@ -170,6 +179,8 @@ def role(host: str, port: str, node: str) -> str:
 def perform(connection: Connection, words: list[str], reads: str) -> str:
     if words[0] == "STEPDOWN":
         return step_down(connection)
+    if words[0] == "LIMIT":
+        return change_limit(connection)
     if words[0] == "SEND":
         return send(connection, words[2])
     if words[0] == "POLL":

@@ -34,6 +34,8 @@ leader: client
 # There is no command for a Raft snapshot or for adding a replica, no digest, and no read that a chosen replica must answer.
 operator:
   transfer: {client: STEPDOWN}
+faults:
+  limit: {inject: {client: LIMIT}}
 status-checks:
   # The leader chooses its successor.
   named-successor: false
