@@ -131,6 +131,9 @@ public interface ISystem
     /// <summary>The faults that only this system has.</summary>
     internal ImmutableArray<CustomFault> Faults => [];
 
+    /// <summary>Those that lockstep runs. It calls no probe.</summary>
+    internal ImmutableArray<CustomFault> LockstepFaults => Faults;
+
     /// <summary>Whether a compare-and-set can expect an absent key.</summary>
     internal bool CasCreatesKeys => true;
 

@@ -20,7 +20,7 @@ internal sealed class FuzzSweep : Sweep
     {
         var isCompose = System?.ComposeNodes is not null;
         var activities = Activity.Select(Replays is null ? Plan.Activities ?? [] : []);
-        var optional = Replays is null && !AreNamed ? (Case?.Part ?? Shard.Whole).OptionalActivities : [];
+        var optional = Replays is null && !AreNamed ? OptionalActivities(Case?.Part ?? Shard.Whole) : [];
         var episodes = new EpisodeSearch(activities, Plan.Seed, Case?.Tried, Case?.Memory, KnownBugTest.All, optional)
         {
             HasFixedSize = Plan.Nodes.Length > Episode.NodeCount || isCompose,
@@ -80,6 +80,13 @@ internal sealed class FuzzSweep : Sweep
     {
         Facts = Gaps().ToList() is [_, ..] gaps ? [new("untested", string.Join("; ", gaps))] : [],
     };
+
+    /// <summary>The first shard also has the system's own commands. They come first, because nothing else tests their steps.</summary>
+    private IEnumerable<Activity> OptionalActivities(Shard part)
+    {
+        var own = part.Index == 1 ? System?.Ask(Plan, system => system.LockstepFaults) : null;
+        return (own ?? []).Select(fault => Activity.OfCommand(fault.Name)).Concat(part.OptionalActivities);
+    }
 
     private Occurrence OccurrenceOf(FailureShrinker finding)
     {

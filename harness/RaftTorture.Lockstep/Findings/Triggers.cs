@@ -30,6 +30,7 @@ public enum TriggerClass
     LargeState = 1 << 14,
     SlowLink = 1 << 15,
     LongUptime = 1 << 16,
+    OwnCommand = 1 << 17,
 }
 
 /// <summary>What is known of the trigger of a failure.</summary>
@@ -65,6 +66,7 @@ internal static class Triggers
         (TriggerClass.LeaderChange, "leader-change", "a leader change", null),
         (TriggerClass.LeadershipTransfer, "leadership-transfer", "a leadership transfer", null),
         (TriggerClass.MembershipChange, "membership-change", "a membership change", null),
+        (TriggerClass.OwnCommand, "command", "a custom command", null),
         (TriggerClass.LargeWrites, "large-writes", "large values or batches", null),
         (TriggerClass.LargeState, "large-state", "the transfer of a large state", "a small state"),
         (TriggerClass.SlowLink, "slow-link", "a transfer over a slow link", null),

@@ -93,6 +93,9 @@ internal interface IClusterOperator
     /// <inheritdoc cref="LockstepAbilities.CanShutDown"/>
     bool CanShutDown { get; }
 
+    /// <inheritdoc cref="LockstepAbilities.OwnCommands"/>
+    IReadOnlyDictionary<string, bool> OwnCommands { get; }
+
     /// <param name="command">One of <see cref="Commands"/>.</param>
     /// <returns>Null if the node has reported success, or else its reply.</returns>
     Task<string?> RunAsync(string node, string command, string member, CancellationToken cancellationToken);
