@@ -64,7 +64,7 @@ internal static class EpisodeTriggers
 
     private static TriggerClass OfSetting(string name, string value) => name switch
     {
-        "values" or "buffer" or StartingState.TailValues => LargeWrites,
+        "values" or "buffer" or StartingState.TailValues or StartingState.Shared => LargeWrites,
         "lag" or "tail" => int.Parse(value, System.Globalization.CultureInfo.InvariantCulture) > FewEntries ? LargeWrites : None,
         "terms" or "ahead" => LeaderChange,
         _ => EarlierEvent.All.Where(each => value.Split('+').Contains(each.Name)).Aggregate(None, (all, each) => all | each.Trigger),
@@ -74,7 +74,7 @@ internal static class EpisodeTriggers
     {
         TornWrite or DiskError => episode with { Start = episode.Start.WithWorstCrash(CrashLimit.PowerCut) },
         PowerCut => episode with { Start = episode.Start.WithWorstCrash(CrashLimit.Kill) },
-        Restart => WithoutFaults(episode with { Start = episode.Start.WithWorstCrash(CrashLimit.None) }, PowerCut),
+        Restart => WithoutFaults(episode with { Start = episode.Start.WithWorstCrash(CrashLimit.None) }, PowerCut | Restart),
         LogCatchUp => episode.Faults.IsEmpty ? episode with { Activity = Episode.Parse("walk/three").Activity } : episode,
         _ => WithoutActivity(WithoutFaults(episode, single), single),
     };
