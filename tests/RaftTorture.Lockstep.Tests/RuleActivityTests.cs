@@ -73,9 +73,10 @@ internal sealed class RuleActivityTests
             HasTime = () => hasTime,
         };
         var search = new FuzzSearch(Three, order);
-        MemoryCluster.Sweep(
-            search, _ => system, measured.Measure(), (_, _) => search.Triage.All.Count == 0 ? order.Episodes >= episodes : search.HasFinding);
+        MemoryCluster.Sweep(search, _ => system, measured.Measure(), (_, _) => IsOver());
         return search;
+
+        bool IsOver() => search.Triage.All.Count == 0 ? order.Episodes >= episodes : search.HasFinding;
     }
 
     private sealed class ForgetsLease : RaftRules

@@ -79,8 +79,7 @@ internal sealed class PeerNetwork(Conductor c)
         if (!Held.Contains(burst))
             return 0;
         var (receiver, before, hasArrived) = (c.Named(burst.To), burst.Bytes, false);
-        receiver.CausalNs = Math.Max(receiver.CausalNs, burst.SentAtNs ?? 0);
-        receiver.IsStatusStale = true;
+        NoteArrival(burst);
         Record(MoveKind.Release, burst, Math.Min(bytes, before));
         c.Checks.Publish(new ClusterEvent.Delivered(burst));
         c.Step(() => hasArrived = c.Cluster.Nodes.Release(burst, bytes));
@@ -244,8 +243,7 @@ internal sealed class PeerNetwork(Conductor c)
         var bytes = bursts.ToDictionary(burst => burst, burst => burst.Bytes);
         foreach (var burst in bursts)
         {
-            var receiver = c.Named(burst.To);
-            (receiver.CausalNs, receiver.IsStatusStale) = (Math.Max(receiver.CausalNs, burst.SentAtNs ?? 0), true);
+            NoteArrival(burst);
             Record(MoveKind.Release, burst, burst.Bytes);
             c.Checks.Publish(new ClusterEvent.Delivered(burst));
         }
@@ -256,6 +254,15 @@ internal sealed class PeerNetwork(Conductor c)
             c.Named(burst.To).CountReceived(burst.From, bytes[burst]);
         foreach (var receiver in bursts.Where(burst => c.Profile.ReactionNs > 0 && bytes[burst] > 0).Select(burst => burst.To).Distinct())
             c.Tick(c.Named(receiver), c.Profile.ReactionNs);
+    }
+
+    /// <summary>The end of a connection tells nothing about its sender's clock, because the network may close one at any time.</summary>
+    private void NoteArrival(Burst burst)
+    {
+        var receiver = c.Named(burst.To);
+        receiver.IsStatusStale = true;
+        if (burst.Bytes > 0 || !burst.IsEnd)
+            receiver.CausalNs = Math.Max(receiver.CausalNs, burst.SentAtNs ?? 0);
     }
 
     private bool IsParked(Burst burst) => _parked.Contains((burst.Connection, burst.From));

@@ -73,10 +73,12 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         var frugal = WithinShares(slot);
         var optionalNs = tallies.Where(tally => tally.IsOptional).Sum(tally => tally.SpentNs);
         var isOptionalDue = optionalNs <= OptionalShare * (_spentNs - (_suiteNs ??= _spentNs));
+        var firstTest = ChooseOptional(slot);
+        var others = tallies.Where(tally => !tally.IsOptional || firstTest is null);
         return (isOptionalDue ? ChooseOptional(frugal) : null)
-            ?? (frugal == slot ? null : ChooseActivity(tallies, frugal))
-            ?? ChooseActivity(tallies, slot)
-            ?? ChooseOptional(slot);
+            ?? (frugal == slot ? null : ChooseActivity(others, frugal))
+            ?? ChooseActivity(others, slot)
+            ?? firstTest;
     }
 
     /// <summary>Chooses a test of a known bug, or counts its steps. With cheap starts, what needs a new cluster comes first.</summary>
@@ -113,7 +115,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
 
     /// <summary>
     /// Takes the optional activities in their order. It counts the steps of one, and then injects each of the <see cref="FirstFaults"/> at
-    /// all events of each node.
+    /// each kind of event and each node. These get an episode each, because a second fault would change the situation.
     /// </summary>
     private Episode? ChooseOptional(EpisodeSlot slot)
     {
@@ -132,10 +134,10 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     {
         var tests =
             from kind in FirstFaults.Where(slot.Allows)
-            from same in tally.Classes.Where(each => each.IsUntried).GroupBy(each => each.Start)
-            let faults = same.SelectMany(each => each.Instances).Where(each => each.Kind == kind && each.Step.Kind == StepKind.Event)
+            from open in tally.Classes.Where(each => each.IsUntried)
+            let faults = open.Instances.Where(each => each.Kind == kind && each.Step.Kind == StepKind.Event)
             where faults.Any()
-            select new Episode(tally.Activity, [.. faults.OrderBy(each => each.Step.Number).Take(MaxFaults)]) { Start = same.Key };
+            select new Episode(tally.Activity, [.. faults.Take(MaxFaults)]) { Start = open.Start };
         return tests.FirstOrDefault();
     }
 

@@ -89,7 +89,7 @@ internal static class ClientScenarios
         }
 
         if (hasLease && !hasLateReplies)
-            RenewLeaseWithout(c, old, successor);
+            CampaignDuringLease(c, old, successor, voter);
         var key = Depose(trial, successor, [voter], hasLateReplies && !hasLease ? null : isPause);
         if (!trial.TakesDecisiveAction)
             return;
@@ -331,13 +331,15 @@ internal static class ClientScenarios
     }
 
     /// <summary>
-    /// Cuts a follower off for as long as it needs to time out. Otherwise the lease would expire during that timeout, and would never
-    /// depend on the promise of the voter.
+    /// The leader renews its lease with the voter alone while the candidate times out, and the voter is asked at once. Otherwise the lease
+    /// would expire during that timeout, and would never depend on the voter's promise.
     /// </summary>
-    private static void RenewLeaseWithout(Conductor c, Member leader, Member absent)
+    private static void CampaignDuringLease(Conductor c, Member leader, Member candidate, Member voter)
     {
-        c.Drive(leader, c.Others(leader, absent), () => false);
-        c.AddToTimeline($"For an election timeout, {leader} can reach only {Names(c.Others(leader, absent))}.");
+        c.Drive(leader, [voter], () => false);
+        c.AddToTimeline($"For an election timeout, {leader} can reach only {voter}.");
+        var hasWon = c.TryElect(candidate, [voter], SystemProfile.LongestTimeout, votersGetTime: false);
+        c.AddToTimeline($"{candidate} asks {voter} for its vote, and {(hasWon ? $"is elected{c.ForTerm(candidate)}" : "does not win")}.");
     }
 
     /// <summary>
@@ -350,7 +352,8 @@ internal static class ClientScenarios
     private static string Depose(RuleRun trial, Member successor, Member[] voters, bool? isPause)
     {
         var (c, old) = (trial.Conductor, trial.Nodes[0]);
-        c.Elect(successor, voters);
+        if (!successor.Leads)
+            c.Elect(successor, voters);
         var key = c.Commit(successor, voters).Operation.Key;
         trial.BeginTest();
         if (isPause is { } jumps)
