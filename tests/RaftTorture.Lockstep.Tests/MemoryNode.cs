@@ -34,7 +34,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     private LinkHealth _links = new(members.Length);
     private LogIndex _electedAt, _wonAt;
     private Term? _wonTerm, _stalledTerm, _compactedInTerm;
-    private bool _mayCampaign, _cannotStart, _hasCommitted;
+    private bool _mayCampaign, _cannotStart, _hasCommitted, _wasShutDown;
     private MemoryDisk _disk = new();
     private ReplicaStorage _storage = null!;
     private long _ns, _replicaMs, _startedMs, _requests, _applied, _term, _lostEntries, _deafUntilMs;
@@ -197,8 +197,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     public void ShutDown()
     {
         _cannotStart |= system.FailsAfterBusyShutdown && !Leads && Replica.LastIndex > Replica.CommitIndex;
-        if (system.CompactsAtShutdown)
-            TakeSnapshot();
+        _wasShutDown = true;
         Exit();
     }
 
@@ -554,8 +553,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     private bool HasStalledOn(Message.AppendEntries batch)
     {
-        // Entries from before its own last term as the leader are not part of its conflict.
-        if (batch.Entries is [_, .., var last] && last.Index > Replica.CommitIndex && last.Index <= _wonAt && batch.Term > _wonTerm)
+        var isShared = batch.Term > _wonTerm && batch.PreviousIndex <= _wonAt.Next;
+        if (isShared && batch.PreviousIndex.Value > Replica.CommitIndex.Value + system.BatchEntries)
             _stalledTerm = batch.Term;
         return batch.Term == _stalledTerm && !batch.Entries.IsEmpty;
     }
@@ -733,7 +732,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     {
         Replica.Handle(batch);
         _hasCommitted |= Replica.CommitIndex.Value > 0;
-        if (system.CompactsAtElection && Leads && _compactedInTerm != Replica.Term && Replica.CommitIndex > _wonAt)
+        var compacts = system.CompactsAtElection || (system.CompactsAtShutdown && _wasShutDown);
+        if (compacts && Leads && _compactedInTerm != Replica.Term && Replica.CommitIndex > _wonAt)
         {
             _compactedInTerm = Replica.Term;
             Replica.Handle(new Batch([], [new ClientRequest.Snapshot(++_requests)]));

@@ -420,7 +420,7 @@ internal sealed record MemorySystem(string Name)
     /// <summary>A bug: a node ignores a PreVote request from an earlier term, so the sender never learns the current one.</summary>
     public bool IgnoresOldPreVotes { get; init; }
 
-    /// <summary>A bug: a deposed leader that receives a whole batch of its own uncommitted entries ignores all later ones.</summary>
+    /// <summary>A bug: a deposed leader ignores entries that match its log more than a batch beyond its commit index.</summary>
     public bool StallsOnKnownEntries { get; init; }
 
     /// <summary>A bug: a node rejects a request from an earlier term with its own term, but with the read round of that request.</summary>
@@ -494,7 +494,7 @@ internal sealed record MemorySystem(string Name)
     /// <summary>A node takes a snapshot by itself after this many entries; 0 for never.</summary>
     public int SnapshotThreshold { get; init; }
 
-    /// <summary>A node takes a snapshot when it shuts down.</summary>
+    /// <summary>A leader has a compacted log only if it has been shut down.</summary>
     public bool CompactsAtShutdown { get; init; }
 
     /// <summary>A node takes a snapshot when it becomes the leader.</summary>

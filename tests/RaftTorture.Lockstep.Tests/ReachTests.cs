@@ -55,8 +55,8 @@ internal sealed class ReachTests
     public void Only_a_crash_while_the_cluster_forms_shows_a_node_that_cannot_start_after_one() => AssertOnlyShownBy(
         "recovery/forming: power-cut at message 2",
         "recovery/first-start: power-cut at end",
-        Operated with { FailsAfterStopWhileForming = true },
-        Operated);
+        MemorySystem.Plain with { FailsAfterStopWhileForming = true },
+        MemorySystem.Plain);
 
     [Test]
     public void A_snapshot_that_only_a_shutdown_or_an_election_causes_is_installed([Values] bool isAtShutdown)

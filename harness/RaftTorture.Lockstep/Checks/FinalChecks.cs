@@ -49,7 +49,7 @@ internal static class FinalChecks
         c.AddToTimeline("All traffic is delivered again.");
         var hasHealed = c.HealAll();
         if (comparesFirst || hasHealed)
-            ReplicaCheck.Compare(c, c.Others());
+            BeforeWriteCheck.Compare(c, c.Others());
         CatchUpCheck.Require(c, c.Stabilize());
         if (Voters.AwaitReturn(c))
             c.Stabilize();

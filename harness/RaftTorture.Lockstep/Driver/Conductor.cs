@@ -90,7 +90,7 @@ internal sealed class Conductor
     /// <summary>Whether any fault has been injected into this cluster.</summary>
     public bool WasDisturbed { get; set; }
 
-    /// <summary>Whether this scenario has run a command of the target file's <c>faults</c>, which may reset a node's state machine.</summary>
+    /// <summary>Whether this scenario has run one of the system's own faults, which may reset a node's state machine.</summary>
     public bool HasRunOwnCommand { get; set; }
 
     /// <summary>Whether the cluster is still being set up, so that its nodes must not be queried.</summary>

@@ -203,12 +203,12 @@ public sealed partial record Activity
 
     /// <summary>The scenario of each rule, in the order in which a search takes them. The suite has none of them.</summary>
     /// <remarks>
-    /// Those with a cheap setup come first. Among them, the later rules are about what clients see, so that the history shows any damage.
+    /// Those with a cheap setup come first. Among them, those about clients (section 8) lead, because the history shows any damage there.
     /// </remarks>
     public static ImmutableArray<Activity> OfRules { get; } =
     [
-        .. from rule in Rule.All.Reverse()
-           orderby rule.NodeCount, rule.NeedsSnapshots, rule.RestartsNodes
+        .. from rule in Rule.All
+           orderby rule.NodeCount, rule.NeedsSnapshots, rule.RestartsNodes, rule.Source != "§8"
            select new Activity("rule", rule.Name, rule.Trigger | (rule.RestartsNodes ? PowerCut : TriggerClass.None), rule.Outline)
            {
                Script = RuleActivity.Run,

@@ -288,7 +288,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
         var c = Conductor;
         var isSuspect = run.States.HasCancelledRestart;
         if (!run.Members.IsOpen)
-            ReplicaCheck.Compare(c, run.Reachable);
+            BeforeWriteCheck.Compare(c, run.Reachable);
         if (!isSuspect && run.CurrentLeader is { } leader)
             c.Chains.TryExtend(leader, [.. run.Reachable.Except([leader])], Chains.Count, elections: 0.5);
         c.Checks.Publish(new ClusterEvent.ActivityEnded());

@@ -166,7 +166,7 @@ internal static class LogActivities
             run.LargeKeys.AddRange(run.Conductor.WriteAlone(run.Leader, large, run.Start.TailBytes).Select(write => write.Operation.Key));
     }
 
-    /// <summary>Replicates entries to all followers, and leaves them uncommitted.</summary>
+    /// <summary>Replicates entries to the next leader, and leaves them uncommitted.</summary>
     /// <remarks>
     /// A leader may send a batch only when the previous one is acknowledged. It is therefore elected again first, because the replies for
     /// entries of an earlier term commit nothing (section 5.4.2).
@@ -183,16 +183,12 @@ internal static class LogActivities
         c.Network.Lose([rival], c.All);
         c.Elect(leader, c.Others(leader, rival));
 
-        var (applied, leastBytes) = (leader.Applied, c.Clients.WireBytes(count, valueBytes));
-        foreach (var follower in c.Others(leader))
-        {
-            var received = follower.CountFrom(leader);
-            Require(c.Drive(leader, [follower], () => received() >= leastBytes), $"{leader} did not replicate {count} old entries");
-            c.Network.Lose([leader, follower], [leader, follower]);
-        }
-
+        var (applied, received) = (leader.Applied, rival.CountFrom(leader));
+        var isShared = c.Drive(leader, [rival], () => received() >= c.Clients.WireBytes(count, valueBytes));
+        Require(isShared, $"{leader} did not replicate {count} old entries");
+        c.Network.Lose([leader, rival], [leader, rival]);
         Require(leader.Applied == applied || !c.Profile.AppliedOnlyRises, $"{leader} committed the entries that were to stay uncommitted");
-        c.AddToTimeline($"{leader} sends those entries to {Member.Names(c.Others(leader))}. Their last replies are lost.");
+        c.AddToTimeline($"{leader} sends those entries to {rival}, whose last reply is lost.");
     }
 
     /// <summary>Chooses the node that falls behind. If the activity wants a conflict, that is the leader, and it is deposed.</summary>
@@ -330,7 +326,7 @@ internal static class LogActivities
         }
     }
 
-    /// <summary>Tries more and more writes, and then a restart, until a node catches up from a snapshot. This runs once per sweep.</summary>
+    /// <summary>Tries more and more writes, and then a restart, until a node installs a snapshot. This runs once per sweep.</summary>
     public static int LearnSnapshotEntries(EpisodeRun run)
     {
         var (c, leader) = (run.Conductor, run.CurrentLeader ?? run.Leader);

@@ -1,4 +1,4 @@
-using RaftTorture.Scenarios.Catalogs;
+using RaftTorture.Scenarios.Faults;
 using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep.Fuzz;
@@ -12,7 +12,7 @@ internal static class OwnCommands
     public static string? NameIn(string? id) =>
         id?.Split('/') is [Name, var name] && NemesisCatalog.WhyNoCustomName(name) is null ? name : null;
 
-    /// <summary>Starts the command, and does not wait for it. One with a heal is awaited and healed, so that no fault overlaps it.</summary>
+    /// <summary>Starts the command, and awaits it after the activity. One with a heal is healed at once, before other faults.</summary>
     public static FaultConfirmation Inject(EpisodeRun run, string name)
     {
         var (c, node) = (run.Conductor, run.Node);
@@ -22,6 +22,8 @@ internal static class OwnCommands
         c.AddToTimeline($"Meanwhile {node} gets the command {name}.");
         if (c.Abilities.OwnCommands[name])
             Heal(run, name, command);
+        else
+            run.Afterwards.Add(() => c.Elapse(run.Reachable, LimitOf(c), () => !command.IsOpen));
         return () => command.IsOk;
     }
 

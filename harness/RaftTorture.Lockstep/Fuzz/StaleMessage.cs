@@ -49,7 +49,7 @@ internal static class StaleMessage
             return false;
         var replies = isRequest ? c.Network.Waiting([follower], [leader]) : [];
         if (isRequest)
-            ReplicaCheck.CompareIfSuspect(c, follower, run.Reachable);
+            BeforeWriteCheck.CompareIfSuspect(c, follower, run.Reachable);
 
         Member[] voters = [.. run.Reachable.Except([leader, follower])];
         if (voters is [] || !TryTakeOver(c, follower, voters))

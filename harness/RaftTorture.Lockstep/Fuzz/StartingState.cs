@@ -79,7 +79,7 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
         new(NodeNumber, ActivitySettings.AnyNode, Min: 1, MaxRandom: 0, Max: 5,
             "The node that has the steps. The first leader is 1. Default: 2."),
         new(Shared, ActivitySettings.Shared, Min: 1, MaxRandom: 100, MaxEntries,
-            "The number of uncommitted entries of 4 kB before the conflict, which all nodes have."),
+            "The number of uncommitted entries of 4 kB before the conflict, which the next leader has too."),
     ];
 
     /// <summary>
@@ -101,7 +101,7 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     /// <summary>Which node has the steps, from 1.</summary>
     public int Node => Number(NodeNumber) ?? 2;
 
-    /// <summary>How many entries precede a conflict that all nodes have, but that the deposed leader has not committed.</summary>
+    /// <summary>How many entries before the conflict the deposed leader shares with its successor, but has not committed.</summary>
     public int SharedEntries => Number(Shared) ?? 0;
 
     public bool HasTail => Number("tail") is not null;

@@ -91,6 +91,7 @@ internal static class SnapshotScenarios
         if (evidence is null)
             trial.CancelTest();
         Require(hasCaughtUp, $"{behind} did not catch up");
+        Require(leader.Leads || !c.Profile.SnapshotsNeedRestart, $"{leader} did not become the leader again after its restart");
         if (c.Profile.SnapshotEntries is null && (evidence is not null || c.Profile.SnapshotsNeedRestart))
             c.Profiler.NoteSnapshotEntries(evidence is null ? 0 : lag.Count);
         else if (c.Profile.SnapshotEntries is null && lag.Count == Lag.ManyWrites)

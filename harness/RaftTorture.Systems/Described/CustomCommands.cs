@@ -65,8 +65,9 @@ internal sealed record FaultCommands(string Name, OperatorCommand Inject, Operat
 
         async Task RequireAsync(OperatorCommand command, FaultedNode node, CancellationToken cancellationToken)
         {
+            var admin = new CommandAdminApi(target, node.Endpoint, node.All, errors);
             var why = command.IsClientLine
-                ? await new CommandAdminApi(target, node.Endpoint, node.All, errors).RunAsync(command, node.Endpoint.Node, cancellationToken)
+                ? await admin.RunAsync(command, node.Endpoint.Node, cancellationToken)
                 : (await RunAsync(command.Arguments, node, cancellationToken)).WhyFailed;
             if (why is not null)
                 throw new ClusterException(why);

@@ -90,7 +90,8 @@ internal sealed class ClusterOperator(
         return starter.StartAsync(nodeOf(node), how, cancellationToken);
     }
 
-    private async Task<string?> RunAsync(Func<FaultedNode, CancellationToken, Task> command, string node, CancellationToken cancellationToken)
+    private async Task<string?> RunAsync(
+        Func<FaultedNode, CancellationToken, Task> command, string node, CancellationToken cancellationToken)
     {
         try
         {

@@ -3,7 +3,7 @@ using static RaftTorture.Lockstep.SystemProfile;
 namespace RaftTorture.Lockstep;
 
 /// <summary>Compares the replicas before the next write, because a follower may notice a gap in its state then, and repair it.</summary>
-internal static class ReplicaCheck
+internal static class BeforeWriteCheck
 {
     /// <summary>How long a difference must last, because a correct node may expose a half-installed snapshot.</summary>
     private const double LastingElections = 4 * LongestTimeout;
