@@ -94,7 +94,7 @@ public sealed partial record Activity(string Name, string Start, TriggerClass Tr
     /// <summary>The id identifies an activity, because those of <see cref="OfCommand"/> are created anew.</summary>
     public bool Equals(Activity? other) => (Name, Start) == (other?.Name, other?.Start);
 
-    public override int GetHashCode() => HashCode.Combine(Name, Start);
+    public override int GetHashCode() => Start.Length;
 
     public override string ToString() => Id;
 

@@ -203,7 +203,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
     /// <summary>The name identifies a fault, because those of <see cref="OfCommand"/> are created anew.</summary>
     public bool Equals(FuzzFault? other) => Name == other?.Name;
 
-    public override int GetHashCode() => Name.GetHashCode(StringComparison.Ordinal);
+    public override int GetHashCode() => Name.Length;
 
     /// <param name="name">One of <see cref="LockstepAbilities.OwnCommands"/>.</param>
     internal static FuzzFault OfCommand(string name) =>
