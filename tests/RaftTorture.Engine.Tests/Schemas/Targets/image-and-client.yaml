@@ -10,5 +10,6 @@ txn: client
 leader: client
 digest: client
 local-read: client
+faults: {compact: {inject: {client: COMPACT}}}
 clock: client
 operator: {transfer: {client: "TRANSFER {member.id}"}, remove: {signal: SIGINT}, join: []}
