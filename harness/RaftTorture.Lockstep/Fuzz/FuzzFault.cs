@@ -189,6 +189,9 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
     /// <summary>Whether it has its own class at a large message, which is usually a snapshot or a long catch-up.</summary>
     private bool BreaksLargeMessages { get; init; }
 
+    /// <summary>Whether no other fault of its <see cref="Class"/> can stand for it.</summary>
+    private bool HasOwnClass { get; init; }
+
     private bool HitsAll { get; init; }
 
     private bool RaisesTerm { get; init; }
@@ -210,6 +213,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         new($"{OwnCommands.Name}/{name}", Disk | Message | Event | End, OwnCommand, OperationClass)
         {
             Inject = run => OwnCommands.Inject(run, name),
+            HasOwnClass = true,
         };
 
     /// <returns>Null if no fault has this name.</returns>
@@ -219,7 +223,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
     internal static FuzzFault Named(string name) => All.First(fault => fault.Name == name);
 
     /// <summary>Returns its coverage class at a step. A search tries every class before a second fault of the same class.</summary>
-    internal string ClassAt(SeenStep seen) => (BreaksLargeMessages && seen.IsLarge) || Trigger == OwnCommand ? Name : Class;
+    internal string ClassAt(SeenStep seen) => (BreaksLargeMessages && seen.IsLarge) || HasOwnClass ? Name : Class;
 
     /// <summary>The values of <see cref="Class"/>, which reports call the kinds of faults.</summary>
     internal static IEnumerable<string> Classes => All.Select(fault => fault.Class).Distinct();
@@ -257,6 +261,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
     private static FuzzFault LateInLaterTerm(string name, TriggerClass trigger) => new(name, Message, trigger, LateClass)
     {
         Inject = run => StaleMessage.Inject(run, restartsSender: trigger.HasFlag(PowerCut)),
+        HasOwnClass = true,
         NeedsLeader = true,
         ComesLast = true,
     };
