@@ -15,7 +15,6 @@ public sealed class ClientTurnsTests
         var turns = new ClientTurns(loop, () => { }, []);
         var clients = new ClientRelays(loop, IPAddress.Loopback, turns);
         var pings = 0;
-        using var idle = new Timer(_ => loop.Post(Ping));
 
         Pong();
         turns.TakeTurns(clients);
@@ -29,10 +28,10 @@ public sealed class ClientTurnsTests
                 turns.HoldForNode(Pong);
         }
 
-        void Pong() => turns.TryHoldForClient(idle, isResponse: true, () =>
+        void Pong() => turns.TryHoldForClient(clients, isResponse: true, () =>
         {
             clients.ClientBegins();
-            idle.Change(TimeSpan.FromSeconds(1), Timeout.InfiniteTimeSpan);
+            _ = Task.Delay(TimeSpan.FromSeconds(1)).ContinueWith(_ => loop.Post(Ping), TaskScheduler.Default);
         });
     }
 }
