@@ -32,6 +32,27 @@ internal sealed class EpisodeTableTests
     [TestCaseSource(nameof(EachHabit)), Slow, Category("Soundness")]
     public void No_single_fault_and_no_fault_sequence_fails_on_a_correct_design(string habit) => AssertNoFailure(habit, episodes: 2000);
 
+    [TestCaseSource(nameof(EachHabit)), Slow, Category("Soundness")]
+    public void No_fault_in_the_scenario_of_a_rule_fails_on_a_correct_design(string habit)
+    {
+        var system = CorrectForEpisodes.Single(each => each.Name == habit) with { HasOperator = true };
+
+        var search = Search(system, system, "rule", episodes: 300);
+
+        Assert.That(search.Episodes.Tallies.Sum(tally => tally.Episodes), Is.GreaterThan(100));
+        Assert.That(search.Triage.Findings.Select(each => $"{each.Failure.Episodes[^1]}: {each.Failure.Symptom}"), Is.Empty);
+    }
+
+    [Test]
+    public void A_transfer_may_fail_when_the_scenario_of_a_rule_elects_another_node()
+    {
+        var system = CorrectForEpisodes.Single(each => each.Name == "one connection for each peer") with { HasOperator = true };
+
+        var (verdict, _, _) = RunEpisodes(system, "rule/deposed-append node=3: transfer at event 2");
+
+        Assert.That(verdict.Validity, Is.Not.EqualTo(Validity.Invalid), verdict.Summary);
+    }
+
     [Test]
     public void A_node_that_exits_with_a_term_that_it_could_not_persist_does_not_hide_the_leader()
     {

@@ -231,6 +231,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
             {
                 c.AddToTimeline($"{_beginning}.");
                 _beginning = null;
+                c.Checks.Publish(new ClusterEvent.Disrupted()); // The scenario picks its leaders, so a transfer may rightly fail.
                 scenario();
             });
         }
