@@ -85,7 +85,7 @@ public class ExactReplayTests : SweepFixture
         gdb.OutputDataReceived += (_, line) => lines.Enqueue(line.Data ?? "");
         gdb.BeginOutputReadLine();
         await run.UntilAsync(() => lines.Contains("ready"), "the breakpoint");
-        run.Process.StandardInput.WriteLine("step");
+        run.Process.StandardInput.WriteLine("continue");
         await run.UntilAsync(() => lines.Any(line => line.Contains("hit Breakpoint 1")), "the hit");
         Assert.That(TortureRun.ProcessesWith("dqlite-demo", run.Store), Is.Not.Empty);
         await run.KillAsync();
