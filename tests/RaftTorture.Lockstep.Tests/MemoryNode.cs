@@ -45,6 +45,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     private string[] _forgotten = [];
     private Configuration? _committed;
     private Exception? _crash;
+    private (MemoryDisk Disk, LogIndex Last)? _beforeWrites;
     private Term? _busyInTerm, _termAtStart;
     private readonly List<Message.VoteReply> _votes = [];
 
@@ -158,7 +159,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     {
         _cannotStart |= system.FailsAfterStopWhileForming && !_joins && !_hasCommitted && Replica.Term.Value > 0;
         _cannotStart |= system.DefragmentsInPlace && NowMs - _defragmentedMs < 100;
-        _isDying = true;
+        (_isDying, _beforeWrites) = (true, null);
         StallFsyncs(false);
         _isDying = false;
         _inbox.Clear();
@@ -266,6 +267,13 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             throw new Simulation.Nodes.NodeCrashException(id, new InvalidOperationException($"unexpected {message}"));
         if (system.StaleCacheBytes is { } bytes && Leads && message.Term > Replica.Term)
             ApplyFromCache(bytes);
+        if (Leads && message.Term > Replica.Term && _beforeWrites is var (disk, last) && Replica.CommitIndex == last)
+        {
+            Stop(tail: null);
+            _disk = disk;
+            Start();
+        }
+
         _failedPeers.Remove($"{message.From}");
         _awaitsReadIndex = false;
         if (message is Message.AppendEntries or Message.InstallSnapshot && message.Term >= Replica.Term)
@@ -361,6 +369,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         (_askedMs, OpenFiles) = (NowMs, OpenFiles + 1);
         var isTooLarge = (operation.Value as Value.Text)?.Content.Length > system.RefusesValuesAbove
             || (request.IsWrite && Replica.LastIndex.Value > system.RefusesWritesAfter);
+        if (system.DropsEntriesWhenDeposed && Leads && Replica.CommitIndex == Replica.LastIndex)
+            _beforeWrites = (_disk.Copy(), Replica.LastIndex);
         if (IsMistreated(request))
             return;
         if (_isWedged || isTooLarge || (request.IsWrite && _droppedProposals >= system.MaxDroppedProposals)

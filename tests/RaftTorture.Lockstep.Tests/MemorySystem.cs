@@ -114,6 +114,9 @@ internal sealed record MemorySystem(string Name)
     /// <summary>A leader queues writes while it has uncommitted entries.</summary>
     public bool AppendsOneWriteAtATime { get; init; }
 
+    /// <summary>A deposed leader discards its writes if it has committed none of them.</summary>
+    public bool DropsEntriesWhenDeposed { get; init; }
+
     /// <summary>A node gives its status only while it knows a leader.</summary>
     public bool HasNoStatusWithoutLeader { get; init; }
 

@@ -85,9 +85,9 @@ internal sealed class ReachTests
     }
 
     [Test]
-    public void The_search_finds_a_crash_during_an_own_command()
+    public void The_search_finds_a_crash_during_an_own_command([Values] bool hasHeal)
     {
-        var correct = Operated with { OwnCommand = ("defragment", HasHeal: false) };
+        var correct = Operated with { OwnCommand = ("defragment", hasHeal) };
 
         var finding = Search(correct with { DefragmentsInPlace = true }, correct, "command/defragment", episodes: 20).Triage.Findings[0];
 
@@ -98,7 +98,9 @@ internal sealed class ReachTests
     [TestCase("catch-up/behind: command/seal at message 1", Commands.Inject + "seal")]
     [TestCase("catch-up/behind: command/seal at message 1", Commands.Heal + "seal")]
     [TestCase("catch-up/behind: command/other at message 1", null)]
-    [TestCase("command/seal", null)]
+    [TestCase("command/seal", Commands.Inject + "seal")]
+    [TestCase("command/seal", Commands.Heal + "seal")]
+    [TestCase("command/other", null)]
     public void An_own_command_that_fails_or_cannot_run_does_not_pass(string episode, string? refused)
     {
         var (verdict, _, _) = RunEpisodes(Operated with { OwnCommand = ("seal", HasHeal: true), RefusesCommand = refused }, episode);

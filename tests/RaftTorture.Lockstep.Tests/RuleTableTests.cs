@@ -265,9 +265,19 @@ internal sealed class RuleTableTests
     }
 
     [TestCase(0, RuleState.Held)]
-    [TestCase(5000, RuleState.NotTested, Description = "every request is large enough to have the new entries")]
+    [TestCase(5000, RuleState.Untestable, Description = "every request is large enough to have the new entries")]
     public void Follower_commit_passes_only_if_a_request_was_seen_to_lack_the_new_entries(int padding, RuleState state) =>
         Assert.That(Test("follower-commit", Plain with { ReportsApplied = false, EntryPaddingBytes = padding }).State, Is.EqualTo(state));
+
+    [Test]
+    public void Figure_8_is_tested_on_a_leader_that_drops_its_entries_when_it_is_deposed()
+    {
+        var system = Plain with { DropsEntriesWhenDeposed = true };
+
+        var outcomes = WithoutAssertions(() => (Test("figure-8", system).State, Test("figure-8", system.With("C01"), system).State));
+
+        Assert.That(outcomes, Is.EqualTo((RuleState.Held, RuleState.Broken)));
+    }
 
     [Test]
     public void A_snapshot_rule_is_tested_on_a_system_that_compacts_only_when_it_shuts_down()

@@ -38,6 +38,8 @@ internal sealed class Profiler(SystemProfile known)
 
     public void NoteAppendsOneWriteAtATime() => Profile = Profile with { AppendsOneWriteAtATime = true };
 
+    public void NoteDropsEntriesWhenDeposed() => Profile = Profile with { DropsEntriesWhenDeposed = true };
+
     public void NoteSnapshotEntries(int count) => Profile = Profile with { SnapshotEntries = count };
 
     public void NoteSnapshotsNeedRestart() => Profile = Profile with { SnapshotsNeedRestart = true };

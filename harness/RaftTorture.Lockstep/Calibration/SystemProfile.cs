@@ -158,6 +158,9 @@ internal sealed record SystemProfile
     /// <summary>Whether a leader appends a write only after it has committed the previous one.</summary>
     public bool AppendsOneWriteAtATime { get; init; }
 
+    /// <summary>Whether a leader that steps down discards the uncommitted entries of its own term.</summary>
+    public bool DropsEntriesWhenDeposed { get; init; }
+
     /// <summary>For how long a node refuses all candidates after a vote or a start, as a lease requires (thesis, section 6.4.1).</summary>
     public long VoterWaitNs { get; init; }
 
@@ -263,6 +266,7 @@ internal sealed record SystemProfile
         HasOwnTerms = HasOwnTerms || after.HasOwnTerms,
         VotersNeedTime = VotersNeedTime || after.VotersNeedTime,
         AppendsOneWriteAtATime = AppendsOneWriteAtATime || after.AppendsOneWriteAtATime,
+        DropsEntriesWhenDeposed = DropsEntriesWhenDeposed || after.DropsEntriesWhenDeposed,
         VoterWaitNs = after.VoterWaitNs == before.VoterWaitNs ? VoterWaitNs : after.VoterWaitNs,
         SnapshotEntries = SnapshotEntries > after.SnapshotEntries ? SnapshotEntries : after.SnapshotEntries ?? SnapshotEntries,
         SnapshotsNeedRestart = SnapshotsNeedRestart || after.SnapshotsNeedRestart,

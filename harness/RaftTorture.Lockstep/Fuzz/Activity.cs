@@ -106,7 +106,7 @@ public sealed partial record Activity(string Name, string Start, TriggerClass Tr
         : Command == Commands.Transfer && !abilities.CanTransfer ? "needs 'transfer' under 'operator' in the target file"
         : Command == Commands.Snapshot && !abilities.CanSnapshot ? "needs 'snapshot' under 'operator' in the target file"
         : Command == Commands.Remove && !abilities.CanChangeMembers ? "needs 'remove' and 'add' under 'operator' in the target file"
-        : OwnCommand is { } own && abilities.OwnCommands.GetValueOrDefault(own, true) ? $"needs '{own}' under 'faults', without a 'heal'"
+        : OwnCommand is { } own && !abilities.OwnCommands.ContainsKey(own) ? $"needs '{own}' under 'faults' in the target file"
         : NeedsRestarts && abilities.WhyNoRestart is { } why ? $"needs restarts, but {WorldCatalog.WithoutAdviceToOmit(why)}"
         : IsRecovery && !abilities.OwnsClocks ? "needs disk calls as steps, but this machine cannot trace the nodes"
         : NeedsTracer && !abilities.OwnsClocks ? "needs the tracer, which does not work on this machine"

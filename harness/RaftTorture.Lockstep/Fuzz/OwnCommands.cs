@@ -21,20 +21,30 @@ internal static class OwnCommands
         var command = Send(c, node, Commands.Inject + name);
         c.AddToTimeline($"Meanwhile {node} gets the command {name}.");
         if (c.Abilities.OwnCommands[name])
-            Heal(run, name, command);
+            Heal(run, node, name, command);
         else
             run.Afterwards.Add(() => c.Elapse(run.Reachable, LimitOf(c), () => !command.IsOpen));
         return () => command.IsOk;
     }
 
+    /// <summary>If the command has a heal, the steps begin after that, because no other fault may hit the node before.</summary>
     public static void Run(EpisodeRun run, string name)
     {
         var (c, node, command) = (run.Conductor, run.Nodes[(run.Start.Node - 1) % run.Nodes.Length], (Request?)null);
         c.Chains.Extend(run.Leader, c.Others(run.Leader), Chains.Count);
-        var hasSettled = false;
-        run.RunActivity(node, node == run.Leader ? run.Second : run.Leader, $"{node} gets the command {name}", IsDone, until =>
+        var beginning = $"{node} gets the command {name}";
+        if (c.Abilities.OwnCommands[name])
         {
             command = Send(c, node, Commands.Inject + name);
+            c.AddToTimeline($"{beginning}.");
+            Heal(run, node, name, command);
+            beginning = $"{node} recovers from {name}";
+        }
+
+        var hasSettled = false;
+        run.RunActivity(node, node == run.Leader ? run.Second : run.Leader, beginning, IsDone, until =>
+        {
+            command ??= Send(c, node, Commands.Inject + name);
             c.Elapse(c.All, LimitOf(c), () => until() || !command.IsOpen);
             hasSettled = !c.Elapse(c.All, elections: 1, until); // A node may answer first, and do the work later.
         });
@@ -42,9 +52,9 @@ internal static class OwnCommands
         bool IsDone() => hasSettled && command!.IsOk;
     }
 
-    private static void Heal(EpisodeRun run, string name, Request command)
+    private static void Heal(EpisodeRun run, Member node, string name, Request command)
     {
-        var (c, node) = (run.Conductor, run.Node);
+        var c = run.Conductor;
         if (!c.Disks.IsStalled(node))
             c.Step(() => c.Cluster.Nodes.HoldDisk(node.Name, DiskHold.None));
         c.Elapse(run.Reachable, LimitOf(c), () => !command.IsOpen);

@@ -79,7 +79,10 @@ internal static class LogScenarios
         c.AddToTimeline($"All logs have these {common + 1} entries.");
         var (shared, bytes) = (c.All.Max(node => node.Applied), 4 * c.Clients.MarkedBytes);
         WriteConflict(trial, old, 8);
-        if (leaders > 1 && c.Abilities.WhyNoRestart is null)
+
+        // The second approach has no restart, because some nodes report no status after one until they have caught up.
+        var isSecondApproach = trial.Attempt % 2 == 1;
+        if (leaders > 1 && !isSecondApproach && c.Abilities.WhyNoRestart is null)
             trial.Restart(old); // It forgets its commit index, so a leader may back up by more entries than fit in one request.
         c.Elect(successor, voter);
         c.CommitMany(successor, [voter], 1, bytes);
@@ -87,7 +90,7 @@ internal static class LogScenarios
         c.Network.Lose([successor, old], [successor, old]);
 
         // A request with the new entries would replace the conflict first. That of yet another leader does not match, so it backs up.
-        if (leaders > 1 || trial.Attempt > 1 || HasEntries(c.AwaitOneConnection(old, successor, connection)))
+        if (leaders > 1 || isSecondApproach || HasEntries(c.AwaitOneConnection(old, successor, connection)))
         {
             c.Network.Lose([successor, old], [successor, old]);
             c.Elect(voter, successor);
@@ -106,9 +109,17 @@ internal static class LogScenarios
         LetApply();
         var isAppliedExact = c.Profile is { IsAppliedComparable: true, AppliedOnlyRises: true, AppliedLags: false, SlowStatusNs: 0 };
         var hasNewEntries = isAppliedExact ? old.Applied > shared : IsEntry(largest());
-        trial.Observe(
-            follows && !hasNewEntries,
-            $"it then heard from {successor}, which had committed other entries at those indexes, before it received any of them");
+        if (follows && hasNewEntries && isSecondApproach)
+        {
+            trial.RuleOut("a leader that is heard before its entries arrive, but this one's first request was large enough to have them");
+        }
+        else
+        {
+            trial.Observe(
+                follows && !hasNewEntries,
+                $"it then heard from {successor}, which had committed other entries at those indexes, before it received any of them");
+        }
+
         c.Drive(successor, [old], HasCaughtUp, elections: applied is null ? 1 : SystemProfile.LongestTimeout);
         trial.Control(c.CommitWithRepair(successor, old), $"{successor} replaces those entries, and commits with {old} alone");
 
@@ -144,6 +155,8 @@ internal static class LogScenarios
             !c.Profile.ShowsRoleAfterCommit, "a status that shows a new leader before its first commit, so that it can be cut off in time");
         count = c.Profile.AppendsOneWriteAtATime ? 1 : count;
         c.WriteAlone(first, count, bytes);
+        if (c.Profile.DropsEntriesWhenDeposed && c.Abilities.WhyNoRestart is null)
+            trial.Restart(first); // It comes back as a follower, and so keeps them.
         c.Elect(rival, voter);
         c.WriteAlone(rival, 1);
         c.Elect(first, voter);
@@ -167,6 +180,8 @@ internal static class LogScenarios
         // If the rival cannot win, the second of two committed entries is the no-op, and the leader had appended only the first write.
         if (committed == 2 && count > 1 && !hasRivalWon)
             c.Profiler.NoteAppendsOneWriteAtATime();
+        if (committed > 0 && earlierBytes + lastBytes < c.Clients.WireBytes(1, bytes))
+            c.Profiler.NoteDropsEntriesWhenDeposed();
         if (lastBytes >= allBytes && committed > (c.Profile.AppendsOneWriteAtATime ? 1 : count))
         {
             trial.RuleOut("a leader that replicates old entries separately, but this one sends them all with its no-op entry");
