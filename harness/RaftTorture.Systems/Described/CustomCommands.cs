@@ -34,7 +34,7 @@ internal sealed record FaultCommands(string Name, OperatorCommand Inject, Operat
                 throw fields.Refusal($"the name of a fault {why}");
             var inject = Command("inject") ?? throw fields.Refusal($"{name} needs an 'inject': the command that applies it");
             var fault = new FaultCommands(name, inject, Command("heal"), words.Arguments(fields, "probe", Pid));
-            if (fault.Probe.IsEmpty && (fault.Heal is not null || fault.NamesProcess))
+            if (fault.Probe.IsEmpty && fault.NamesProcess)
                 throw fields.Refusal($"{name} needs a 'probe': a command that exits 0 while the fault is active");
             return fault;
 

@@ -6,6 +6,7 @@ import json
 import socket
 import sys
 import time
+from collections.abc import Callable
 
 BUCKET = "test"
 STREAM = "KV_" + BUCKET
@@ -136,13 +137,21 @@ def step_down(connection: Connection) -> str:
     return "FAIL " + json.dumps(answer["error"]) if "error" in answer else "OK"
 
 
-def change_limit(connection: Connection) -> str:
-    """Switches the stream between no limit of messages and one that no test reaches."""
+def update(connection: Connection, changes: Callable[[dict], dict]) -> str:
     answer = connection.request(f"$JS.API.STREAM.INFO.{STREAM}", b"")
     if "error" not in answer:
-        settings = {**answer["config"], "max_msgs": 10**9 if answer["config"]["max_msgs"] < 0 else -1}
+        settings = {**answer["config"], **changes(answer["config"])}
         answer = connection.request(f"$JS.API.STREAM.UPDATE.{STREAM}", json.dumps(settings).encode())
     return "FAIL " + json.dumps(answer["error"]) if "error" in answer else "OK"
+
+
+def change_limit(connection: Connection) -> str:
+    """Switches the stream between no limit of messages and one that no test reaches."""
+    return update(connection, lambda settings: {"max_msgs": 10**9 if settings["max_msgs"] < 0 else -1})
+
+
+def change_replicas(connection: Connection, nodes: int, missing: int) -> str:
+    return update(connection, lambda _: {"num_replicas": min(nodes, MAX_REPLICAS) - missing})
 
 
 def monitor(host: str, port: str, path: str) -> dict:
@@ -181,6 +190,8 @@ def perform(connection: Connection, words: list[str], reads: str) -> str:
         return step_down(connection)
     if words[0] == "LIMIT":
         return change_limit(connection)
+    if words[0] == "REPLICAS":
+        return change_replicas(connection, int(words[1]), int(words[2]))
     if words[0] == "SEND":
         return send(connection, words[2])
     if words[0] == "POLL":
@@ -208,6 +219,8 @@ def serve(host: str, port: str, reads: str, monitor_port: str, node: str) -> Non
         if line.strip() == "L":
             print(role(host, monitor_port, node), flush=True)
             continue
+        if line.startswith(("LIMIT", "REPLICAS")):
+            connection = None  # The server drops an idle client, because that answers no ping.
         try:
             connection = connection or Connection(host, port)
             result = perform(connection, line.split(), reads)

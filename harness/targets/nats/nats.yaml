@@ -36,6 +36,7 @@ operator:
   transfer: {client: STEPDOWN}
 faults:
   limit: {inject: {client: LIMIT}}
+  replicas: {inject: {client: "REPLICAS {count} 1"}, heal: {client: "REPLICAS {count} 0"}}
 status-checks:
   # The leader chooses its successor.
   named-successor: false

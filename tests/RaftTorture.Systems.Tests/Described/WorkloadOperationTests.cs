@@ -69,7 +69,6 @@ public sealed class WorkloadOperationTests
     [TestCase($"{Registers}cas: {{request: 'PUT /?v={{revision}}', {Ok}}}", "line 5: cas has {revision}: add 'revision' to each rule")]
     [TestCase($"{Registers}config-files: {{../x: y}}", "line 5: ../x must be the name of a file")]
     [TestCase($"{Registers}join: ['{{saved.token}}']", "line 5: join has an unknown {saved.token}")]
-    [TestCase($"{Registers}faults: {{seal: {{inject: a, heal: b}}}}", "line 5: seal needs a 'probe'")]
     [TestCase($"{Registers}faults: {{seal: {{inject: [kill, '{{pid}}']}}}}", "line 5: seal needs a 'probe'")]
     [TestCase($"{Registers}faults: {{seal: {{inject: {{client: SEAL}}}}}}", "line 5: inject is a line for the client program")]
     [TestCase($"{Registers}faults: {{kill: {{inject: a, probe: b}}}}", "line 5: the name of a fault cannot be kill")]
