@@ -19,7 +19,7 @@ internal static class KvCommandCodec
     private const byte Incr = 6;
     private const byte Txn = 7;
 
-    private delegate T ReadMember<out T>(ref ByteReader reader);
+    public delegate T ReadMember<out T>(ref ByteReader reader);
 
     public static void Write(KvCommand command, ByteWriter writer)
     {
@@ -110,7 +110,7 @@ internal static class KvCommandCodec
         return new KvCompare(reader.Text("key"), relation, reader.OptionalText("target"));
     }
 
-    private static void WriteList<T>(ImmutableArray<T> members, ByteWriter writer, Action<T, ByteWriter> write)
+    public static void WriteList<T>(ImmutableArray<T> members, ByteWriter writer, Action<T, ByteWriter> write)
     {
         writer.Number(members.Length);
         foreach (var member in members)
@@ -118,7 +118,7 @@ internal static class KvCommandCodec
     }
 
     // Does not allocate for the announced count, which may be wrong.
-    private static ImmutableArray<T> ReadList<T>(ref ByteReader reader, ReadMember<T> read)
+    public static ImmutableArray<T> ReadList<T>(ref ByteReader reader, ReadMember<T> read)
     {
         var members = ImmutableArray.CreateBuilder<T>();
         for (var left = reader.Number("count"); left > 0; left--)

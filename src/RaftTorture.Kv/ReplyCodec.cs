@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Diagnostics;
 
 namespace RaftTorture.Kv;
@@ -34,9 +33,7 @@ internal static class ReplyCodec
             case KvResult.TxnDone txn:
                 writer.Byte(Txn);
                 writer.Flag(txn.Succeeded);
-                writer.Number(txn.Results.Length);
-                foreach (var result in txn.Results)
-                    writer.OptionalText(result);
+                KvCommandCodec.WriteList(txn.Results, writer, static (result, output) => output.OptionalText(result));
                 break;
             case KvResult.NotANumber notANumber:
                 writer.Byte(NotANumber);
@@ -56,17 +53,11 @@ internal static class ReplyCodec
         None => null,
         Done => new KvResult.Done(reader.OptionalText("value")),
         CasMiss => new KvResult.CasMiss(reader.OptionalText("observed")),
-        Txn => new KvResult.TxnDone(reader.Flag("success"), ReadResults(ref reader)),
+        Txn => new KvResult.TxnDone(reader.Flag("success"), KvCommandCodec.ReadList(ref reader, ReadResult)),
         NotANumber => new KvResult.NotANumber(reader.Text("key")),
         TooLong => new KvResult.TooLong(reader.OptionalText("key")),
         var other => throw reader.Bad("reply", $"unknown kind {other}"),
     };
 
-    private static ImmutableArray<string?> ReadResults(ref ByteReader reader)
-    {
-        var results = ImmutableArray.CreateBuilder<string?>();
-        for (var left = reader.Number("count"); left > 0; left--)
-            results.Add(reader.OptionalText("result"));
-        return results.ToImmutable();
-    }
+    private static string? ReadResult(ref ByteReader reader) => reader.OptionalText("result");
 }

@@ -6,34 +6,24 @@ namespace RaftTorture.Kv;
 /// <remarks>
 /// A client sends one command at a time. The last reply is therefore enough to answer a retry without applying the command again.
 /// </remarks>
-internal sealed class Session
+internal sealed class Session(long number, long ttlMs, long lastUsedMs, long lastSequence, KvResult? lastReply)
 {
     private const byte Kind = 2;
 
-    public Session(long number, long ttlMs, long lastUsedMs, long lastSequence, KvResult? lastReply)
-    {
-        Number = number;
-        TtlMs = ttlMs;
-        LastUsedMs = lastUsedMs;
-        LastSequence = lastSequence;
-        LastReply = lastReply;
-        Hash = HashOf();
-    }
+    public long Number { get; } = number;
 
-    public long Number { get; }
-
-    public long TtlMs { get; }
+    public long TtlMs { get; } = ttlMs;
 
     /// <summary>Log time of its last command, or of its opening if there was none.</summary>
-    public long LastUsedMs { get; }
+    public long LastUsedMs { get; } = lastUsedMs;
 
     /// <summary>0 before the first command.</summary>
-    public long LastSequence { get; }
+    public long LastSequence { get; } = lastSequence;
 
     /// <summary>The reply to that command; null before the first.</summary>
-    public KvResult? LastReply { get; }
+    public KvResult? LastReply { get; } = lastReply;
 
-    public ulong Hash { get; }
+    public ulong Hash { get; } = HashOf([number, ttlMs, lastUsedMs, lastSequence], lastReply);
 
     /// <summary>Log time at which the session expires unless it is used before.</summary>
     public long ExpiresAtMs => TtlMs > long.MaxValue - LastUsedMs ? long.MaxValue : LastUsedMs + TtlMs;
@@ -44,20 +34,18 @@ internal sealed class Session
 
     public Session Answered(long nowMs, long sequence, KvResult reply) => new(Number, TtlMs, nowMs, sequence, reply);
 
-    private ulong HashOf()
+    private static ulong HashOf(ReadOnlySpan<long> numbers, KvResult? reply)
     {
         var hash = new ItemHash(Kind);
-        hash.Add(Number);
-        hash.Add(TtlMs);
-        hash.Add(LastUsedMs);
-        hash.Add(LastSequence);
-        AddReply(ref hash);
+        foreach (var each in numbers)
+            hash.Add(each);
+        AddReply(reply, ref hash);
         return hash.Value;
     }
 
-    private void AddReply(ref ItemHash hash)
+    private static void AddReply(KvResult? reply, ref ItemHash hash)
     {
-        switch (LastReply)
+        switch (reply)
         {
             case null:
                 hash.Add(0);
@@ -86,7 +74,7 @@ internal sealed class Session
                 break;
             default:
                 // The other results are about the session itself and never stored in one.
-                throw new UnreachableException($"{LastReply}");
+                throw new UnreachableException($"{reply}");
         }
     }
 }

@@ -5,48 +5,39 @@ using System.Text.Json.Serialization;
 namespace RaftTorture.Kv.Api;
 
 /// <summary>The body of <c>POST /kv</c>. <see cref="Interpret"/> validates it and converts it to a <see cref="KvCall"/>.</summary>
+[JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
 public sealed record KvRequest
 {
     /// <summary>One of <see cref="KvOp"/>.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Op { get; init; }
 
     /// <summary>
     /// The session's number, as returned by <c>open</c>. A write may omit both this and <see cref="Sequence"/>. It is then applied each
     /// time it arrives.
     /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Session { get; init; }
 
     /// <summary>The number of the command in its session, from 1. A retry uses the same number.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Sequence { get; init; }
 
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Key { get; init; }
 
     /// <summary>The value that a cas expects. Null or omitted: the key must be absent.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Expected { get; init; }
 
     /// <summary>The value of a put or a cas, or the suffix of an append.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Value { get; init; }
 
     /// <summary>What an incr adds; 1 if omitted.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Delta { get; init; }
 
     /// <summary>The conditions of a transaction; none if omitted.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ImmutableArray<KvCompareDto>? Compare { get; init; }
 
     /// <summary>The operations of a transaction if all conditions hold; none if omitted.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ImmutableArray<KvOperationDto>? Then { get; init; }
 
     /// <summary>The operations of a transaction if a condition does not hold; none if omitted.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ImmutableArray<KvOperationDto>? Else { get; init; }
 
     /// <summary>The request that opens a session.</summary>
