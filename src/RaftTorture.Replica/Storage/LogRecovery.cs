@@ -5,19 +5,13 @@ namespace RaftTorture.Replica.Storage;
 /// <summary>
 /// Reads the segments of a log up to the last valid batch, without changing them. <see cref="StorageFormat"/> has the rules.
 /// </summary>
-internal sealed class LogRecovery
+internal sealed class LogRecovery(IDisk disk)
 {
-    private readonly IDisk _disk;
     private readonly LogReplay _replay = new();
     private readonly List<ClosedSegment> _closed = [];
     private DurableMark? _end;
     private long? _unfinishedSegment;
     private long _tornTailBytes;
-
-    private LogRecovery(IDisk disk)
-    {
-        _disk = disk;
-    }
 
     /// <summary>The recovered log; null if there are no log files.</summary>
     /// <exception cref="CorruptLogException">Data that was durable cannot be read.</exception>
@@ -39,12 +33,8 @@ internal sealed class LogRecovery
         Finish(end);
         return new RecoveredLog
         {
-            Incarnation = end.Incarnation,
+            Content = _replay,
             Founding = _replay.Founding ?? throw Corrupt(end.Segment, SegmentHeader.SizeBytes, "the initial configuration is missing"),
-            HardState = _replay.HardState,
-            DiskBindings = _replay.DiskBindings,
-            Start = _replay.Start,
-            Entries = _replay.Entries,
             Closed = _closed,
             End = end,
             UnfinishedSegment = _unfinishedSegment,
@@ -166,7 +156,7 @@ internal sealed class LogRecovery
     }
 
     private DurableMark? ReadMark() =>
-        _disk.List().Contains(StorageFormat.MarkName) ? DurableMark.TryRead(ReadAll(StorageFormat.MarkName)) : null;
+        disk.List().Contains(StorageFormat.MarkName) ? DurableMark.TryRead(ReadAll(StorageFormat.MarkName)) : null;
 
     private void RequireMarkedData(DurableMark? mark)
     {
@@ -176,7 +166,8 @@ internal sealed class LogRecovery
             throw Corrupt(durable.Segment, 0, "the log is gone");
         if (durable.Incarnation != end.Incarnation)
             throw new CorruptLogException(
-                _disk.Describe(StorageFormat.MarkName), 0, $"it belongs to another directory: incarnation {durable.Incarnation}, not {end.Incarnation}");
+                disk.Describe(StorageFormat.MarkName), 0,
+                $"it belongs to another directory: incarnation {durable.Incarnation}, not {end.Incarnation}");
         if (durable.Segment > end.Segment)
             throw Corrupt(durable.Segment, 0, "it was durable, and is now missing or damaged from its first batch on");
         if (durable.Segment < end.Segment || durable.EndOffset < end.EndOffset || durable == end)
@@ -188,14 +179,16 @@ internal sealed class LogRecovery
 
     private byte[] ReadAll(string name)
     {
-        using var file = _disk.Open(name);
+        using var file = disk.Open(name);
         if (file.LengthBytes > Array.MaxLength)
-            throw new CorruptLogException(_disk.Describe(name), 0, $"{file.LengthBytes} bytes are too many for a log file");
+            throw new CorruptLogException(disk.Describe(name), 0, $"{file.LengthBytes} bytes are too many for a log file");
         var bytes = new byte[file.LengthBytes];
-        return file.Read(0, bytes) == bytes.Length ? bytes : throw new IOException($"{_disk.Describe(name)}: the file shrank while it was read");
+        return file.Read(0, bytes) == bytes.Length
+            ? bytes
+            : throw new IOException($"{disk.Describe(name)}: the file shrank while it was read");
     }
 
-    private string PathOf(long segment) => _disk.Describe(StorageFormat.SegmentName(segment));
+    private string PathOf(long segment) => disk.Describe(StorageFormat.SegmentName(segment));
 
     private CorruptLogException Corrupt(long segment, long offset, string reason) => new(PathOf(segment), offset, reason);
 }
@@ -203,19 +196,9 @@ internal sealed class LogRecovery
 /// <summary>The contents of the log files.</summary>
 internal sealed record RecoveredLog
 {
-    public required Incarnation Incarnation { get; init; }
+    public required LogReplay Content { get; init; }
 
     public required Configuration Founding { get; init; }
-
-    public required HardState HardState { get; init; }
-
-    public required DiskBindingTable DiskBindings { get; init; }
-
-    /// <summary>The position just before <see cref="Entries"/>.</summary>
-    public required LogPosition Start { get; init; }
-
-    /// <summary>The entries after <see cref="Start"/>, without gaps.</summary>
-    public required IReadOnlyList<Entry> Entries { get; init; }
 
     /// <summary>All segments but the last, oldest first.</summary>
     public required IReadOnlyList<ClosedSegment> Closed { get; init; }
@@ -230,13 +213,6 @@ internal sealed record RecoveredLog
     public required long TornTailBytes { get; init; }
 
     public required bool IsMarkValid { get; init; }
-
-    public LogPosition Last => Entries.Count == 0 ? Start : new LogPosition(Entries[^1].Index, Entries[^1].Term);
-
-    public bool Holds(LogPosition position) =>
-        position == Start
-        || (position.Index > Start.Index && position.Index <= Last.Index
-            && Entries[(int)(position.Index.Value - Start.Index.Value - 1)].Term == position.Term);
 }
 
 /// <summary>A closed segment.</summary>

@@ -25,11 +25,18 @@ internal sealed class LogReplay
     /// <summary>Entries up to this index are not in these segments. A snapshot must cover them.</summary>
     private LogIndex Covered { get; set; }
 
+    /// <summary>The position just before <see cref="Entries"/>.</summary>
     public LogPosition Start => _start ?? throw new FormatException("log: it does not begin with a checkpoint");
 
+    /// <summary>The entries after <see cref="Start"/>, without gaps.</summary>
     public IReadOnlyList<Entry> Entries => _entries;
 
     public LogPosition Last => _entries.Count == 0 ? Start : new LogPosition(_entries[^1].Index, _entries[^1].Term);
+
+    public bool Holds(LogPosition position) =>
+        position == Start
+        || (position.Index > Start.Index && position.Index <= Last.Index
+            && _entries[(int)(position.Index.Value - Start.Index.Value - 1)].Term == position.Term);
 
     public void Add(ReadOnlySpan<byte> records)
     {

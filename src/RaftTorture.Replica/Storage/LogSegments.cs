@@ -5,30 +5,19 @@ namespace RaftTorture.Replica.Storage;
 /// <summary>
 /// The segment files of the log: the last one grows batch by batch, the earlier ones are closed. See <see cref="StorageFormat"/>.
 /// </summary>
-internal sealed class LogSegments : IDisposable
+internal sealed class LogSegments(IDisk disk, long segmentBytes, DurableMark end, IEnumerable<ClosedSegment> closed) : IDisposable
 {
-    private readonly IDisk _disk;
-    private readonly long _segmentBytes;
-    private readonly IDiskFile _markFile;
-    private readonly Queue<ClosedSegment> _closed;
+    private readonly IDiskFile _markFile = disk.Open(StorageFormat.MarkName);
+    private readonly Queue<ClosedSegment> _closed = new(closed);
     private IDiskFile? _file;
-    private DurableMark _end;
-
-    private LogSegments(IDisk disk, long segmentBytes, DurableMark end, IEnumerable<ClosedSegment> closed)
-    {
-        _disk = disk;
-        _segmentBytes = segmentBytes;
-        _closed = new Queue<ClosedSegment>(closed);
-        _end = end;
-        _markFile = disk.Open(StorageFormat.MarkName);
-    }
+    private DurableMark _end = end;
 
     public int Count => _closed.Count + 1;
 
     /// <summary>
     /// Whether the last segment has reached its size limit, so that <see cref="CloseLast"/> and <see cref="Begin"/> must follow.
     /// </summary>
-    public bool IsLastFull => _end.EndOffset >= _segmentBytes;
+    public bool IsLastFull => _end.EndOffset >= segmentBytes;
 
     /// <summary>A log without segments. <see cref="Begin"/> creates the first one.</summary>
     public static LogSegments Empty(IDisk disk, long segmentBytes, Incarnation incarnation) =>
@@ -55,8 +44,8 @@ internal sealed class LogSegments : IDisposable
     {
         var segment = _end.Segment + 1;
         var name = StorageFormat.SegmentName(segment);
-        _disk.Delete(name); // A leftover from a power cut while the segment was created.
-        _file = _disk.Open(name, _segmentBytes);
+        disk.Delete(name); // A leftover from a power cut while the segment was created.
+        _file = disk.Open(name, segmentBytes);
         Span<byte> header = stackalloc byte[SegmentHeader.SizeBytes];
         new SegmentHeader(segment, _end.Incarnation, PreviousBytes: _end.EndOffset).Write(header);
         _file.Write(0, header);
@@ -99,7 +88,7 @@ internal sealed class LogSegments : IDisposable
     {
         while (_closed.TryPeek(out var oldest) && oldest.LastIndex <= upTo)
         {
-            _disk.Delete(StorageFormat.SegmentName(oldest.Segment));
+            disk.Delete(StorageFormat.SegmentName(oldest.Segment));
             _closed.Dequeue();
         }
     }
@@ -113,8 +102,8 @@ internal sealed class LogSegments : IDisposable
     private void Resume(long? unfinishedSegment)
     {
         if (unfinishedSegment is { } unfinished)
-            _disk.Delete(StorageFormat.SegmentName(unfinished));
-        _file = _disk.Open(StorageFormat.SegmentName(_end.Segment));
+            disk.Delete(StorageFormat.SegmentName(unfinished));
+        _file = disk.Open(StorageFormat.SegmentName(_end.Segment));
         if (_file.LengthBytes > _end.EndOffset)
             _file.Truncate(_end.EndOffset);
 

@@ -142,7 +142,8 @@ public sealed class LogStore : IDisposable
     internal static LogStore Open(IDisk disk, StorageOptions options, SnapshotStore snapshots, RecoveredLog recovered)
     {
         var segments = LogSegments.Resume(disk, options.SegmentBytes, recovered);
-        return new LogStore(segments, snapshots, recovered.Founding, recovered.DiskBindings, recovered.HardState, recovered.Start.Index, recovered.Last);
+        var log = recovered.Content;
+        return new LogStore(segments, snapshots, recovered.Founding, log.DiskBindings, log.HardState, log.Start.Index, log.Last);
     }
 
     /// <summary>Repeats the state recorded in earlier segments, so that they can be deleted.</summary>

@@ -88,13 +88,13 @@ public sealed class ReplicaStorage : IDisposable
         var log = LogStore.Open(disk, options, snapshots, found);
 
         // The power failed after the snapshot was installed and before the log started after it (section 7).
-        var isBehind = !found.Holds(position);
+        var isBehind = !found.Content.Holds(position);
         if (isBehind)
             log.StartBehind(position, keepsLog: false);
         var recovered = isBehind
-            ? new Recovered(found.HardState, snapshot, position, [])
-            : new Recovered(found.HardState, snapshot, found.Start, [.. found.Entries]);
-        return new ReplicaStorage(log, snapshots, recovered, found.Incarnation)
+            ? new Recovered(found.Content.HardState, snapshot, position, [])
+            : new Recovered(found.Content.HardState, snapshot, found.Content.Start, [.. found.Content.Entries]);
+        return new ReplicaStorage(log, snapshots, recovered, found.End.Incarnation)
         {
             TornTailBytes = found.TornTailBytes,
             WasMarkUnsound = !found.IsMarkValid,
@@ -106,13 +106,14 @@ public sealed class ReplicaStorage : IDisposable
     /// </summary>
     private static void RequireNoGap(IDisk disk, RecoveredLog log, LogPosition snapshot)
     {
-        if (log.Start.Index <= snapshot.Index)
+        if (log.Content.Start.Index <= snapshot.Index)
             return;
         var oldest = log.Closed.Count > 0 ? log.Closed[0].Segment : log.End.Segment;
         throw new CorruptLogException(
             disk.Describe(StorageFormat.SegmentName(oldest)),
             SegmentHeader.SizeBytes,
-            $"the log starts after entry {log.Start.Index}, but the latest snapshot ends at {snapshot.Index}: earlier segments or a snapshot are missing");
+            $"the log starts after entry {log.Content.Start.Index}, but the latest snapshot ends at {snapshot.Index}: "
+            + "earlier segments or a snapshot are missing");
     }
 }
 

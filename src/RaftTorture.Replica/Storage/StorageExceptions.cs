@@ -28,8 +28,6 @@ public sealed class CorruptSnapshotException(string path, long offset, string re
     + "The log before it was deleted, so this node has lost its state: leave it stopped while a majority of the others runs. "
     + "To bring it back, remove it from the cluster, move its data directory away, start it empty and add it again.")
 {
-    public string Path { get; } = path;
-
     public long Offset { get; } = offset;
 }
 
