@@ -26,20 +26,12 @@ public sealed class RenamesUnflushedSnapshot : IHooksMutant
 
     public ReplicaHooks Hooks => new() { WrapDisk = static disk => new LazyDisk(disk) };
 
-    private sealed class LazyDisk(IDisk disk) : IDisk
+    private sealed class LazyDisk(IDisk disk) : DelegatingDisk(disk)
     {
         private readonly FlushOverrideDisk _lazy = new(disk, static _ => { });
 
-        public string Describe(string name) => disk.Describe(name);
-
-        public IReadOnlyList<string> List() => disk.List();
-
-        public IDiskFile Open(string name, long expectedBytes = 0) =>
-            (name.EndsWith(UnfinishedSuffix, StringComparison.Ordinal) ? _lazy : disk).Open(name, expectedBytes);
-
-        public void Rename(string from, string to) => disk.Rename(from, to);
-
-        public void Delete(string name) => disk.Delete(name);
+        public override IDiskFile Open(string name, long expectedBytes = 0) =>
+            name.EndsWith(UnfinishedSuffix, StringComparison.Ordinal) ? _lazy.Open(name, expectedBytes) : base.Open(name, expectedBytes);
     }
 }
 
@@ -133,24 +125,18 @@ public sealed class DeletesNewSnapshot : IHooksMutant
 {
     public ReplicaHooks Hooks => new() { WrapDisk = static disk => new ConfusedDisk(disk) };
 
-    private sealed class ConfusedDisk(IDisk disk) : IDisk
+    private sealed class ConfusedDisk(IDisk disk) : DelegatingDisk(disk)
     {
         private string? _older;
         private string? _newer;
 
-        public string Describe(string name) => disk.Describe(name);
-
-        public IReadOnlyList<string> List() => disk.List();
-
-        public IDiskFile Open(string name, long expectedBytes = 0) => disk.Open(name, expectedBytes);
-
-        public void Rename(string from, string to)
+        public override void Rename(string from, string to)
         {
-            disk.Rename(from, to);
+            base.Rename(from, to);
             (_older, _newer) = (_newer, to);
         }
 
-        public void Delete(string name) => disk.Delete(name == _older ? _newer! : name);
+        public override void Delete(string name) => base.Delete(name == _older ? _newer! : name);
     }
 }
 

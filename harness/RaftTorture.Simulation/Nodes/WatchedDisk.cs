@@ -4,35 +4,31 @@ using RaftTorture.Scenarios.Faults.Points;
 namespace RaftTorture.Simulation.Nodes;
 
 /// <summary>A disk that reports each operation that changes it as a crash point.</summary>
-internal sealed class WatchedDisk(IDisk disk, SimulatedNode node, PointWatch points) : IDisk
+internal sealed class WatchedDisk(IDisk disk, SimulatedNode node, PointWatch points) : DelegatingDisk(disk)
 {
-    public string Describe(string name) => disk.Describe(name);
-
-    public IReadOnlyList<string> List() => disk.List();
-
-    public IDiskFile Open(string name, long expectedBytes = 0)
+    public override IDiskFile Open(string name, long expectedBytes = 0)
     {
-        if (disk.List().Contains(name))
-            return new WatchedFile(disk.Open(name, expectedBytes), name, node, points);
+        if (List().Contains(name))
+            return new WatchedFile(base.Open(name, expectedBytes), name, node, points);
         points.Reach(node, SystemCallKind.Create, name);
-        var file = disk.Open(name, expectedBytes);
+        var file = base.Open(name, expectedBytes);
         points.Leave();
         return new WatchedFile(file, name, node, points);
     }
 
-    public void Rename(string from, string to)
+    public override void Rename(string from, string to)
     {
         points.Reach(node, SystemCallKind.Rename, to);
-        disk.Rename(from, to);
+        base.Rename(from, to);
         points.Leave();
     }
 
-    public void Delete(string name)
+    public override void Delete(string name)
     {
-        if (!disk.List().Contains(name))
+        if (!List().Contains(name))
             return;
         points.Reach(node, SystemCallKind.Unlink, name);
-        disk.Delete(name);
+        base.Delete(name);
         points.Leave();
     }
 

@@ -10,12 +10,11 @@ namespace RaftTorture.Node.Storage;
 /// Snapshots are still flushed immediately, because the log before them is deleted. The file that marks how far the log is durable is
 /// written only after the flush, because it must never be ahead of the log.
 /// </remarks>
-internal sealed class PeriodicFlushDisk : IDisk, IDisposable
+internal sealed class PeriodicFlushDisk : DelegatingDisk, IDisposable
 {
     private const string MarkName = "durable";
     private const string LogPrefix = "log-";
 
-    private readonly IDisk _disk;
     private readonly Lock _gate = new();
     private readonly List<DelayedFile> _open = [];
     private readonly ManualResetEventSlim _end = new();
@@ -24,19 +23,15 @@ internal sealed class PeriodicFlushDisk : IDisk, IDisposable
     /// <param name="disk">The underlying disk.</param>
     /// <param name="intervalMs">Pause between flushes, in milliseconds.</param>
     public PeriodicFlushDisk(IDisk disk, int intervalMs)
+        : base(disk)
     {
-        _disk = disk;
         _thread = new Thread(() => Run(intervalMs)) { IsBackground = true, Name = "late flush" };
         _thread.Start();
     }
 
-    public string Describe(string name) => _disk.Describe(name);
-
-    public IReadOnlyList<string> List() => _disk.List();
-
-    public IDiskFile Open(string name, long expectedBytes = 0)
+    public override IDiskFile Open(string name, long expectedBytes = 0)
     {
-        var file = _disk.Open(name, expectedBytes);
+        var file = base.Open(name, expectedBytes);
         if (name != MarkName && !name.StartsWith(LogPrefix, StringComparison.Ordinal))
             return file;
         var delayed = new DelayedFile(file, isMark: name == MarkName, Forget);
@@ -44,10 +39,6 @@ internal sealed class PeriodicFlushDisk : IDisk, IDisposable
             _open.Add(delayed);
         return delayed;
     }
-
-    public void Rename(string from, string to) => _disk.Rename(from, to);
-
-    public void Delete(string name) => _disk.Delete(name);
 
     /// <summary>Stops the background flushes. Open files are flushed when they are closed.</summary>
     public void Dispose()

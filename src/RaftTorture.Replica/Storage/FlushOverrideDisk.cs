@@ -3,17 +3,9 @@ namespace RaftTorture.Replica.Storage;
 /// <summary>A disk that replaces the flush of another disk, for example with a slower or a broken one.</summary>
 /// <param name="disk">The underlying disk.</param>
 /// <param name="flush">Called instead of each flush of a file.</param>
-public sealed class FlushOverrideDisk(IDisk disk, Action<IDiskFile> flush) : IDisk
+public sealed class FlushOverrideDisk(IDisk disk, Action<IDiskFile> flush) : DelegatingDisk(disk)
 {
-    public string Describe(string name) => disk.Describe(name);
-
-    public IReadOnlyList<string> List() => disk.List();
-
-    public IDiskFile Open(string name, long expectedBytes = 0) => new OtherFile(disk.Open(name, expectedBytes), flush);
-
-    public void Rename(string from, string to) => disk.Rename(from, to);
-
-    public void Delete(string name) => disk.Delete(name);
+    public override IDiskFile Open(string name, long expectedBytes = 0) => new OtherFile(base.Open(name, expectedBytes), flush);
 
     private sealed class OtherFile(IDiskFile file, Action<IDiskFile> flush) : IDiskFile
     {

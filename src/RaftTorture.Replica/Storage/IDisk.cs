@@ -47,3 +47,17 @@ public interface IDiskFile : IDisposable
     /// </exception>
     void Flush();
 }
+
+/// <summary>Passes every call on to another disk. A subclass overrides the calls that it changes.</summary>
+public abstract class DelegatingDisk(IDisk disk) : IDisk
+{
+    public string Describe(string name) => disk.Describe(name);
+
+    public IReadOnlyList<string> List() => disk.List();
+
+    public virtual IDiskFile Open(string name, long expectedBytes = 0) => disk.Open(name, expectedBytes);
+
+    public virtual void Rename(string from, string to) => disk.Rename(from, to);
+
+    public virtual void Delete(string name) => disk.Delete(name);
+}
