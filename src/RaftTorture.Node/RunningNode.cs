@@ -162,7 +162,9 @@ internal sealed class RunningNode : IAsyncDisposable
         NowMs = () => hooks.Replica.Clock(hooks.NowMs()),
         Effects = hooks.Replica.Effects,
         Rules = hooks.Replica.ReplicaRules,
-        Observer = _trace is null ? null : new Tracer(new TraceHeader(options.ClusterId, options.Id, _storage.Incarnation.Value), _trace, NowNs),
+        Observers = _trace is null
+            ? []
+            : [new Tracer(new TraceHeader(options.ClusterId, options.Id, _storage.Incarnation.Value), _trace, NowNs)],
     };
 
     private static long NowNs() => (long)(Stopwatch.GetTimestamp() * (1e9 / Stopwatch.Frequency));

@@ -83,7 +83,8 @@ public sealed partial class RaftReplica
                 throw new BrokenPromiseException($"entry {entry} would be applied after {AppliedIndex}");
             var answer = Apply(entry);
             AppliedIndex = entry.Index;
-            _options.Observer?.Applied(AppliedIndex, StateHash);
+            foreach (var observer in _options.Observers)
+                observer.Applied(AppliedIndex, StateHash);
             if (answer is not null && _pending.TakeProposal(entry.Index, entry.Term) is { } requestId)
                 _outbox.Answer(requestId, answer);
         }

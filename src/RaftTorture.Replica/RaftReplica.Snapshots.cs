@@ -118,7 +118,8 @@ public sealed partial class RaftReplica
         _machine = MachineOf(latest);
         SetLogClock(_machine.TimeMs, isOwn: false);
         AppliedIndex = latest.LastIndex;
-        _options.Observer?.Applied(AppliedIndex, StateHash);
+        foreach (var observer in _options.Observers)
+            observer.Applied(AppliedIndex, StateHash);
     }
 }
 

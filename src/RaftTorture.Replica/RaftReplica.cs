@@ -45,7 +45,8 @@ public sealed partial class RaftReplica
         AppliedIndex = storage.Recovered.Snapshot.LastIndex;
         SetLogClock(_machine.TimeMs, isOwn: false);
         _outbox.Configured(_core.Configuration);
-        _options.Observer?.Started(_core, storage.Recovered, StateHash);
+        foreach (var observer in _options.Observers)
+            observer.Started(_core, storage.Recovered, StateHash);
     }
 
     public Role Role => _core.Role;
@@ -130,7 +131,8 @@ public sealed partial class RaftReplica
         for (var next = input; next is not null; _inputs.TryDequeue(out next))
         {
             var effects = _options.Effects(_core.Step(next));
-            _options.Observer?.Stepped(next, effects, _core);
+            foreach (var observer in _options.Observers)
+                observer.Stepped(next, effects, _core);
             foreach (var effect in effects)
                 Process(effect);
         }
@@ -195,7 +197,8 @@ public sealed partial class RaftReplica
     private void Flush()
     {
         _storage.Log.Flush();
-        _options.Observer?.Flushed();
+        foreach (var observer in _options.Observers)
+            observer.Flushed();
         _isDirty = false;
         Flushes++;
         while (!_isDirty && _waitingForFlush.TryDequeue(out var effect))
@@ -254,7 +257,8 @@ public sealed partial class RaftReplica
 
     private void Send(Message message)
     {
-        _options.Observer?.Sent(message);
+        foreach (var observer in _options.Observers)
+            observer.Sent(message);
         _outbox.Send(message);
     }
 

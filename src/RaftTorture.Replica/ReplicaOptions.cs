@@ -12,8 +12,8 @@ public sealed record ReplicaOptions
     /// <summary>Maximum bytes of a snapshot written between two batches, so that snapshots do not delay writes.</summary>
     public int SnapshotBytesPerBatch { get; init; } = 128 * 1024;
 
-    /// <summary>Observes the replica; null for none.</summary>
-    public IReplicaObserver? Observer { get; init; }
+    /// <summary>Each is told of every event, in this order.</summary>
+    public ImmutableArray<IReplicaObserver> Observers { get; init; } = [];
 
     /// <inheritdoc cref="ReplicaHooks.Effects"/>
     public Func<ImmutableArray<Effect>, ImmutableArray<Effect>> Effects { get; init; } = ReplicaHooks.None.Effects;

@@ -59,7 +59,8 @@ internal sealed partial class SimulatedNode
     {
         NowMs = () => NowMs,
         SnapshotBytesPerBatch = _cluster.Setup.Plan.SnapshotBytesPerBatch,
-        Observer = _cluster.Trace?.Beside(_watch!, this, () => _cursorUs * 1000) ?? _watch,
+        // The tracer comes first, so that a step that breaks an invariant is already in the trace.
+        Observers = _cluster.Trace is { } trace ? [trace.CreateTracer(this, () => _cursorUs * 1000), _watch!] : [_watch!],
         Effects = _cluster.Setup.Hooks.Effects,
         Rules = _cluster.Setup.Hooks.ReplicaRules,
     };

@@ -24,13 +24,12 @@ public sealed class RunTrace
     /// </summary>
     public IEnumerable<byte[]> Lines => _lines.Where(line => line.Node is null || line.AtNs <= line.Node.EndNs).OrderBy(line => line.AtNs).Select(line => line.Line);
 
-    /// <summary>Traces a node as the tracer of a real node would, and passes each event to another observer.</summary>
+    /// <summary>Traces a node as the tracer of a real node would.</summary>
     /// <param name="nowNs">The node's own time.</param>
-    /// <param name="other">Called second, so that a step that it rejects is already in the trace.</param>
-    internal IReplicaObserver Beside(IReplicaObserver other, NodeId node, Incarnation incarnation, Func<long> nowNs)
+    internal Tracer CreateTracer( NodeId node, Incarnation incarnation, Func<long> nowNs)
     {
         _running[node] = new NodeLines(this, nowNs);
-        return new ObserverPair(new Tracer(new TraceHeader("simulation", node, incarnation.Value), _running[node], nowNs), other);
+        return new Tracer(new TraceHeader("simulation", node, incarnation.Value), _running[node], nowNs);
     }
 
     /// <summary>Records that a node has crashed.</summary>
@@ -103,39 +102,5 @@ public sealed class RunTrace
         public long EndNs { get; set; } = long.MaxValue;
 
         public void Write(ReadOnlySpan<byte> line) => trace._lines.Add((nowNs(), line.ToArray(), this));
-    }
-}
-
-/// <summary>Passes every call to two observers in turn.</summary>
-internal sealed class ObserverPair(IReplicaObserver first, IReplicaObserver second) : IReplicaObserver
-{
-    public void Started(RaftCore core, Recovered recovered, ulong stateHash)
-    {
-        first.Started(core, recovered, stateHash);
-        second.Started(core, recovered, stateHash);
-    }
-
-    public void Stepped(Input input, ImmutableArray<Effect> effects, RaftCore core)
-    {
-        first.Stepped(input, effects, core);
-        second.Stepped(input, effects, core);
-    }
-
-    public void Flushed()
-    {
-        first.Flushed();
-        second.Flushed();
-    }
-
-    public void Sent(Message message)
-    {
-        first.Sent(message);
-        second.Sent(message);
-    }
-
-    public void Applied(LogIndex index, ulong stateHash)
-    {
-        first.Applied(index, stateHash);
-        second.Applied(index, stateHash);
     }
 }

@@ -14,8 +14,8 @@ internal sealed class WorldTrace(RunTrace trace, SimulatedCluster cluster)
 
     private long NowNs => cluster.Timeline.NowUs * 1000;
 
-    /// <summary>Traces a node from its start on, and passes each event to another observer.</summary>
-    public IReplicaObserver Beside(IReplicaObserver other, SimulatedNode node, Func<long> nowNs) => trace.Beside(other, node.Id, node.Incarnation, nowNs);
+    /// <summary>Traces a node from its start on.</summary>
+    public Tracer CreateTracer(SimulatedNode node, Func<long> nowNs) => trace.CreateTracer(node.Id, node.Incarnation, nowNs);
 
     /// <summary>Records that a node has crashed. Only the first call for each crash counts.</summary>
     public void Died(SimulatedNode node, long atUs) => trace.End(node.Id, atUs * 1000);
