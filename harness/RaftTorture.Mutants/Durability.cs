@@ -145,9 +145,7 @@ public sealed class DeletesNewSnapshot : IHooksMutant
     Source = "invented for this catalog: no known case",
     Bug = "The node never deletes a log segment.",
     Exposure = "More entries than a few snapshots cover.")]
-public sealed class KeepsSegments : IHooksMutant
+public sealed class KeepsSegments : EffectMutant
 {
-    public ReplicaHooks Hooks => new() { Effects = static effects => [.. effects.Select(Break)] };
-
-    private static Effect Break(Effect effect) => effect is Effect.Compact ? new Effect.Compact(LogIndex.Zero) : effect;
+    protected override Effect Break(Effect effect) => effect is Effect.Compact ? new Effect.Compact(LogIndex.Zero) : effect;
 }

@@ -18,11 +18,9 @@ public sealed class ForgetsItsVote : RaftRules
     Source = "JRaft #1241 9f6f5dc",
     Bug = "The node does not make its vote durable.",
     Exposure = "A voter is killed between the vote requests of two candidates in the same term.")]
-public sealed class NeverPersistsVote : IHooksMutant
+public sealed class NeverPersistsVote : EffectMutant
 {
-    public ReplicaHooks Hooks => new() { Effects = static effects => [.. effects.Select(Break)] };
-
-    private static Effect Break(Effect effect) =>
+    protected override Effect Break(Effect effect) =>
         effect is Effect.Persist { HardState: { } state } persist ? persist with { HardState = state with { VotedFor = null } } : effect;
 }
 
@@ -41,11 +39,9 @@ public sealed class ForgetsItsTerm : RaftRules
     Source = "invented for this catalog: no known case",
     Bug = "The node does not make its term durable.",
     Exposure = "A kill after the term has increased.")]
-public sealed class NeverPersistsTerm : IHooksMutant
+public sealed class NeverPersistsTerm : EffectMutant
 {
-    public ReplicaHooks Hooks => new() { Effects = static effects => [.. effects.Select(Break)] };
-
-    private static Effect Break(Effect effect) => effect is Effect.Persist persist ? persist with { HardState = null } : effect;
+    protected override Effect Break(Effect effect) => effect is Effect.Persist persist ? persist with { HardState = null } : effect;
 }
 
 /// <summary>Votes for every candidate, more than once a term (section 5.2 allows one vote).</summary>

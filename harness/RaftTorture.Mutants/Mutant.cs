@@ -70,6 +70,14 @@ public interface IHooksMutant
     ReplicaHooks Hooks { get; }
 }
 
+/// <summary>A mutant that looks at each effect of the core on its own.</summary>
+public abstract class EffectMutant : IHooksMutant
+{
+    public ReplicaHooks Hooks => new() { Effects = effects => [.. effects.Select(Break)] };
+
+    protected abstract Effect Break(Effect effect);
+}
+
 /// <summary>The guarantee that a mutant violates, named as in the paper's Figure 3 where it has a name.</summary>
 public enum Property
 {

@@ -97,11 +97,9 @@ public sealed class KeepsLeaseAfterHandover : RaftRules
     Exposure = "A process that is suspended between the clock check and the read.",
     Equivalent = "the node reads its clock after it has taken a batch. "
         + "Each lease read arrived before that, so a write that overtakes it is concurrent with it.")]
-public sealed class LooksAtLeaseFirst : IHooksMutant
+public sealed class LooksAtLeaseFirst : EffectMutant
 {
-    public ReplicaHooks Hooks => new() { Effects = static effects => [.. effects.Select(Break)] };
-
-    private static Effect Break(Effect effect) => effect is Effect.AnswerRead answer ? answer with { LeaseEndMs = null } : effect;
+    protected override Effect Break(Effect effect) => effect is Effect.AnswerRead answer ? answer with { LeaseEndMs = null } : effect;
 }
 
 /// <summary>Votes for candidates although it hears from a leader (thesis 4.2.3; leases depend on this rule).</summary>

@@ -107,13 +107,12 @@ public sealed class LowersItsCommit : RaftRules
     Source = "LogCabin #160 cf4a659",
     Bug = "A leader leaves one entry out of a batch.",
     Exposure = "A batch of three entries or more.")]
-public sealed class SkipsAnEntry : IHooksMutant
+public sealed class SkipsAnEntry : EffectMutant
 {
-    public ReplicaHooks Hooks => new() { Effects = static effects => [.. effects.Select(Break)] };
-
-    private static Effect Break(Effect effect) => effect is Effect.Send { Message: Message.AppendEntries { Entries.Length: > 2 } append }
-        ? new Effect.Send(append with { Entries = append.Entries.RemoveAt(1) })
-        : effect;
+    protected override Effect Break(Effect effect) =>
+        effect is Effect.Send { Message: Message.AppendEntries { Entries.Length: > 2 } append }
+            ? new Effect.Send(append with { Entries = append.Entries.RemoveAt(1) })
+            : effect;
 }
 
 /// <summary>Acknowledges one entry more than it has verified (section 5.3).</summary>
@@ -121,11 +120,9 @@ public sealed class SkipsAnEntry : IHooksMutant
     Source = "CCF #6016, over-long acknowledgements",
     Bug = "A follower acknowledges more than the request verified.",
     Exposure = "A leader that fails after it has committed.")]
-public sealed class AgreesToTooMuch : IHooksMutant
+public sealed class AgreesToTooMuch : EffectMutant
 {
-    public ReplicaHooks Hooks => new() { Effects = static effects => [.. effects.Select(Break)] };
-
-    private static Effect Break(Effect effect) => effect is Effect.Send { Message: Message.AppendReply { IsSuccess: true } reply }
+    protected override Effect Break(Effect effect) => effect is Effect.Send { Message: Message.AppendReply { IsSuccess: true } reply }
         ? new Effect.Send(reply with { MatchIndex = reply.MatchIndex.Next })
         : effect;
 }

@@ -20,11 +20,9 @@ public sealed class InstallsOldSnapshots : RaftRules
     Source = "openraft #559, #753",
     Bug = "A log that conflicts with an installed snapshot is kept.",
     Exposure = "A follower with a conflicting log gets a snapshot.")]
-public sealed class KeepsLogBesideSnapshot : IHooksMutant
+public sealed class KeepsLogBesideSnapshot : EffectMutant
 {
-    public ReplicaHooks Hooks => new() { Effects = static effects => [.. effects.Select(Break)] };
-
-    private static Effect Break(Effect effect) => effect is Effect.InstallSnapshot install ? install with { KeepsLog = true } : effect;
+    protected override Effect Break(Effect effect) => effect is Effect.InstallSnapshot install ? install with { KeepsLog = true } : effect;
 }
 
 /// <summary>
@@ -34,11 +32,9 @@ public sealed class KeepsLogBesideSnapshot : IHooksMutant
     Source = "invented for this catalog: no known case",
     Bug = "Entries after an installed snapshot are removed from the disk.",
     Exposure = "A follower that has acknowledged later entries gets a snapshot.")]
-public sealed class DropsLogAtSnapshot : IHooksMutant
+public sealed class DropsLogAtSnapshot : EffectMutant
 {
-    public ReplicaHooks Hooks => new() { Effects = static effects => [.. effects.Select(Break)] };
-
-    private static Effect Break(Effect effect) => effect is Effect.InstallSnapshot install ? install with { KeepsLog = false } : effect;
+    protected override Effect Break(Effect effect) => effect is Effect.InstallSnapshot install ? install with { KeepsLog = false } : effect;
 }
 
 /// <summary>Restores a snapshot without the client sessions, which are part of the state (thesis 6.3).</summary>
@@ -82,11 +78,9 @@ public sealed class SendsWhatIsGone : RaftRules
     Source = "openraft dba2403, NuRaft f9c7462",
     Bug = "The configuration in a snapshot has no learners.",
     Exposure = "A snapshot that is taken after a learner was added.")]
-public sealed class ForgetsLearners : IHooksMutant
+public sealed class ForgetsLearners : EffectMutant
 {
-    public ReplicaHooks Hooks => new() { Effects = static effects => [.. effects.Select(Break)] };
-
-    private static Effect Break(Effect effect) => effect is Effect.TakeSnapshot { Snapshot: var snapshot }
+    protected override Effect Break(Effect effect) => effect is Effect.TakeSnapshot { Snapshot: var snapshot }
         ? new Effect.TakeSnapshot(snapshot with { Configuration = new Configuration(snapshot.Configuration.Members.Where(member => member.IsVoter)) })
         : effect;
 }
