@@ -108,14 +108,8 @@ internal sealed record OpenReads(ImmutableArray<ReadRequest> Requests, long Roun
 /// <summary>
 /// A leadership transfer in progress (thesis 3.10). The leader takes no proposals until the successor leads or the deadline has passed.
 /// </summary>
-internal sealed class LeadershipTransfer(long requestId, NodeId target, long deadlineMs)
+internal sealed record LeadershipTransfer(long RequestId, NodeId Target, long DeadlineMs)
 {
-    public long RequestId { get; } = requestId;
-
-    public NodeId Target { get; } = target;
-
-    public long DeadlineMs { get; } = deadlineMs;
-
     /// <summary>Whether the successor was sent TimeoutNow. The next heartbeat repeats it in case the message was lost.</summary>
     public bool IsTimeoutNowSent { get; set; }
 }
