@@ -87,11 +87,11 @@ public sealed class MemoryDisk : IDisk
     /// <param name="prng">Decides whether the failing operation has taken effect.</param>
     public void FailPowerAfter(int operations, Prng prng) => (_operationsLeft, _prng) = (operations, prng);
 
-    /// <summary>Loses unflushed data, except for the first bytes of an append (a torn write). Invalidates open handles.</summary>
-    public void PowerCut(int tornBytes = 0)
+    /// <summary>Loses all unflushed data. Invalidates open handles.</summary>
+    public void PowerCut()
     {
         foreach (var file in _files.Values)
-            file.PowerCut(tornBytes);
+            file.PowerCut();
         Restore();
     }
 

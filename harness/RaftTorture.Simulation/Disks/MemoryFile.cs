@@ -56,11 +56,7 @@ internal sealed class MemoryFile(MemoryDisk disk, long expectedBytes = 0)
 
     public byte[] Read() => [.. _written];
 
-    public void PowerCut(int tornBytes)
-    {
-        var keptBytes = _durableRest.Count == 0 ? Math.Min(tornBytes, _written.Count - _sameBytes) : 0;
-        Become([.. Durable(), .. _written.Slice(_sameBytes, keptBytes)]);
-    }
+    public void PowerCut() => Become(Durable());
 
     /// <summary>
     /// Each truncation and each sector of each write survives or is lost at random. A lost sector before a surviving one reads as zeros.

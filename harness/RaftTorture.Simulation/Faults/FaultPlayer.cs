@@ -125,13 +125,8 @@ internal sealed class FaultPlayer(SimulatedCluster cluster, int maxDisksLost = 1
 
     /// <param name="node">The node that may lose its disk.</param>
     /// <param name="damage">Stops the process, and may destroy its disk.</param>
-    private Action? LoseDisk(SimulatedNode node, Action<SimulatedNode> damage)
-    {
-        if (!node.MayLoseDisk(maxDisksLost) || !node.IsUp)
-            return null;
-        damage(node);
-        return node.Start;
-    }
+    private Action? LoseDisk(SimulatedNode node, Action<SimulatedNode> damage) =>
+        node.MayLoseDisk(maxDisksLost) ? Down(node, damage) : null;
 
     private static Action Fill(SimulatedNode node)
     {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using RaftTorture.Kv;
 using RaftTorture.Raft;
 
@@ -28,15 +27,8 @@ public sealed class CorrectAnswer : Invariant
 
         var (timeMs, command) = CommandCodec.Decode(entry.Payload.Span);
         _results.Add((entry.Term, command, _store.Apply(entry.Index.Value, timeMs, command)));
-        switch (command)
-        {
-            case LogCommand.InSession inSession:
-                Note(inSession.Command, entry.Index);
-                break;
-            case LogCommand.Once once:
-                Note(once.Command, entry.Index);
-                break;
-        }
+        foreach (var key in KeysOf((command as LogCommand.InSession)?.Command ?? (command as LogCommand.Once)?.Command))
+            Note(key, entry.Index);
     }
 
     public override void OnValueAnswered(NodeId node, string key, string? value, LogIndex applied)
@@ -71,24 +63,13 @@ public sealed class CorrectAnswer : Invariant
 
     private static string Brief(string? text) => text is null ? "absent" : StepText.Shorten(text);
 
-    private void Note(KvCommand command, LogIndex at)
+    private static IEnumerable<string> KeysOf(KvCommand? command) => command switch
     {
-        switch (command)
-        {
-            case KvCommand.Simple simple:
-                Note(simple.Key, at);
-                break;
-            case KvCommand.Cas cas:
-                Note(cas.Key, at);
-                break;
-            case KvCommand.Txn transaction:
-                foreach (var each in transaction.OnSuccess.AddRange(transaction.OnFailure))
-                    Note(each.Key, at);
-                break;
-            default:
-                throw new UnreachableException($"{command}");
-        }
-    }
+        null => [],
+        KvCommand.Simple simple => [simple.Key],
+        KvCommand.Cas cas => [cas.Key],
+        KvCommand.Txn transaction => transaction.OnSuccess.Concat(transaction.OnFailure).Select(each => each.Key),
+    };
 
     private void Note(string key, LogIndex at)
     {

@@ -274,11 +274,6 @@ internal sealed partial class SimulatedNode : IOutbox
 /// </summary>
 internal sealed class Inbox
 {
-    public Inbox()
-    {
-        Batch = new Batch(Messages, Requests) { Greetings = Greetings };
-    }
-
     public List<Received> Messages { get; } = [];
 
     public List<ClientRequest> Requests { get; } = [];
@@ -286,7 +281,7 @@ internal sealed class Inbox
     public List<Greeted> Greetings { get; } = [];
 
     /// <summary>The same lists, as the replica takes them.</summary>
-    public Batch Batch { get; }
+    public Batch Batch => field ??= new Batch(Messages, Requests) { Greetings = Greetings };
 
     public void Clear()
     {
