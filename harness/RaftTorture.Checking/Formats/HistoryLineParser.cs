@@ -9,18 +9,15 @@ using RaftTorture.Checking.Histories;
 namespace RaftTorture.Checking.Formats;
 
 /// <summary>Parses one line of a history in a single pass. Fields may be in any order.</summary>
-internal ref struct HistoryLineParser
+internal ref struct HistoryLineParser(ReadOnlySpan<byte> utf8, int lineNumber, RecentValues? recent, ISet<string>? unknown)
 {
     /// <summary>The maximum number of unknown field names to report.</summary>
     private const int MostUnknown = 10;
 
     private static readonly SearchValues<byte> OfNumbers = SearchValues.Create("[0123456789,-"u8);
 
-    private readonly int _lineNumber;
-    private readonly RecentValues? _recent;
-    private readonly ISet<string>? _unknown;
-    private readonly ReadOnlySpan<byte> _utf8;
-    private Utf8JsonReader _json;
+    private readonly ReadOnlySpan<byte> _utf8 = utf8;
+    private Utf8JsonReader _json = new(utf8, new JsonReaderOptions { MaxDepth = InputLimits.MaxDepth });
     private long? _index;
     private long _timeNs;
     private ProcessId? _process;
@@ -37,15 +34,6 @@ internal ref struct HistoryLineParser
     private double _otherTime;
     private bool _isInexact;
     private bool _isInexactValue;
-
-    private HistoryLineParser(ReadOnlySpan<byte> utf8, int lineNumber, RecentValues? recent, ISet<string>? unknown)
-    {
-        _utf8 = utf8;
-        _json = new Utf8JsonReader(utf8, new JsonReaderOptions { MaxDepth = InputLimits.MaxDepth });
-        _lineNumber = lineNumber;
-        _recent = recent;
-        _unknown = unknown;
-    }
 
     /// <param name="recent">Values of earlier lines, to share memory; null for a single line.</param>
     /// <param name="unknown">Receives the names of unknown fields, which are ignored.</param>
@@ -148,8 +136,8 @@ internal ref struct HistoryLineParser
         var name = ReadString();
         if (HistoryJson.MeantBy(name) is { } meant)
             throw Bad($"\"{name}\" is unknown: write \"{meant}\"");
-        if (_unknown?.Count < MostUnknown)
-            _unknown.Add(name);
+        if (unknown?.Count < MostUnknown)
+            unknown.Add(name);
         _json.Skip();
     }
 
@@ -159,7 +147,7 @@ internal ref struct HistoryLineParser
     /// <summary>The values of the nemesis, and of failed and unknown operations, are not checked and need not be exact.</summary>
     private readonly HistoryEvent Build() => _isInexactValue && _process is { IsNemesis: false } && _type is EventType.Invoke or EventType.Ok ? throw Inexact("value") : new()
     {
-        Index = _index ?? _lineNumber - 1,
+        Index = _index ?? lineNumber - 1,
         TimeNs = _timeNs,
         Process = _process ?? throw Bad("the event has no \"process\""),
         Type = _type ?? throw Bad("the event has no \"type\""),
@@ -214,11 +202,11 @@ internal ref struct HistoryLineParser
     {
         JsonTokenType.Null => null,
         JsonTokenType.String => ReadString(),
-        JsonTokenType.Number => _recent?.Numeral(ReadNumber(field)) ?? ReadNumber(field).ToString(CultureInfo.InvariantCulture),
+        JsonTokenType.Number => recent?.Numeral(ReadNumber(field)) ?? ReadNumber(field).ToString(CultureInfo.InvariantCulture),
         _ => throw Bad($"\"{field}\" must be a string"),
     };
 
-    private string ReadString() => _recent is null ? _json.GetString()! : _recent.Text(ref _json);
+    private string ReadString() => recent is null ? _json.GetString()! : recent.Text(ref _json);
 
     /// <returns>The value, and whether it has a number that a history cannot hold exactly.</returns>
     private (Value Value, bool IsInexact) ReadAny()
@@ -230,11 +218,11 @@ internal ref struct HistoryLineParser
     /// <summary>Reads a value. A list that extends the previous list of the same key shares that list's memory.</summary>
     private (Value Value, bool IsInexact) ReadValueOfKey()
     {
-        if (_recent is null || _key is null || _json.TokenType != JsonTokenType.StartArray)
+        if (recent is null || _key is null || _json.TokenType != JsonTokenType.StartArray)
             return ReadAny();
-        _recent.Lists.Add(_recent.TextValue(_key));
+        recent.Lists.Add(recent.TextValue(_key));
         var read = ReadAny();
-        _recent.Lists.RemoveKey();
+        recent.Lists.RemoveKey();
         return read;
     }
 
@@ -243,7 +231,7 @@ internal ref struct HistoryLineParser
     {
         JsonTokenType.Null => Value.Absent,
         JsonTokenType.Number => ReadNumeral(),
-        JsonTokenType.String => _recent?.TextValue(ReadString()) ?? Value.Of(ReadString()),
+        JsonTokenType.String => recent?.TextValue(ReadString()) ?? Value.Of(ReadString()),
         JsonTokenType.True => Value.Of("true"),
         JsonTokenType.False => Value.Of("false"),
         JsonTokenType.StartArray => ReadItems(),
@@ -254,27 +242,27 @@ internal ref struct HistoryLineParser
     private Value ReadNumeral()
     {
         if (_json.TryGetInt64(out var number))
-            return _recent?.Number(number) ?? Value.Of(number);
+            return recent?.Number(number) ?? Value.Of(number);
         _isInexact = true;
         return Value.Of(Encoding.UTF8.GetString(_json.ValueSpan));
     }
 
     private Value ReadItems()
     {
-        if (_recent is null)
+        if (recent is null)
             return ReadUnsharedItems();
         var text = (int)_json.TokenStartIndex;
-        if (_recent.Lists.Grown(_utf8[text..], (byte)',', _recent) is { } grown)
+        if (recent.Lists.Grown(_utf8[text..], (byte)',', recent) is { } grown)
         {
             _json.Skip();
             return grown;
         }
 
-        var start = _recent.Lists.Begin();
+        var start = recent.Lists.Begin();
         while (_json.Read() && _json.TokenType != JsonTokenType.EndArray)
-            _recent.Lists.Add(ReadValue());
+            recent.Lists.Add(ReadValue());
         var json = _utf8[text..(int)_json.TokenStartIndex];
-        return _recent.Lists.End(start, _isInexact || json.ContainsAnyExcept(OfNumbers) ? [] : json);
+        return recent.Lists.End(start, _isInexact || json.ContainsAnyExcept(OfNumbers) ? [] : json);
     }
 
     private Value.Items ReadUnsharedItems()
@@ -302,7 +290,7 @@ internal ref struct HistoryLineParser
 
     private readonly HistoryFormatException Inexact(string field) => Bad($"\"{field}\" must be a whole number of at most 64 bits");
 
-    private readonly HistoryFormatException Bad(string reason) => new(_lineNumber, reason);
+    private readonly HistoryFormatException Bad(string reason) => new(lineNumber, reason);
 
     private double ReadOtherTime() => _json.TokenType switch
     {

@@ -68,7 +68,7 @@ internal static class PolynomialMutations
         new("counter, different amounts", "UnknownAdditions", " && equal[i] < end", ""),
 
         new("bank", "TransferOrder", "balances[history.From[next]] < history.Amounts[next]", "next < 0"),
-        new("bank", "TransferMoves", "_history.CertainCount + _open.UnknownAt(from.Due)", "_history.Count"),
+        new("bank", "TransferMoves", "history.CertainCount + _open.UnknownAt(from.Due)", "history.Count"),
         new("bank", "TransferMoves", "placed &= ~_bits[due];", "_ = due;"),
         new("bank", "TransferHistory", "Total(_balances[i]) != total", "Total(_balances[i]) == total"),
     ];

@@ -7,7 +7,7 @@ namespace RaftTorture.Checking.Objects.Banks;
 /// Generates the next moves of the bank search. A move is either a set of transfers that produces the balances of an open read, or the
 /// transfer that completes next. Balances are compared by a linear hash.
 /// </summary>
-internal sealed class TransferMoves
+internal sealed class TransferMoves(TransferHistory history, Deadline deadline)
 {
     /// <summary>The maximum number of unknown transfers in one move.</summary>
     public const int MostUnknown = 2;
@@ -15,24 +15,15 @@ internal sealed class TransferMoves
     /// <summary>The maximum number of open transfers that are combined. If there are more, those that complete first are used.</summary>
     private const int MostCombined = 14;
 
-    private readonly TransferHistory _history;
-    private readonly Deadline _deadline;
-    private readonly CandidateSets _open;
-    private readonly UnknownTransfers _unknown;
+    private readonly CandidateSets _open = new(history.Calls, history.CertainCount, deadline);
+    private readonly UnknownTransfers _unknown = new(history, deadline);
 
     /// <summary>The bit of each open operation. It is reused after that operation completes.</summary>
-    private readonly ulong[] _bits;
+    private readonly ulong[] _bits = new ulong[history.CertainCount];
     private readonly ulong[] _sums = new ulong[1 << MostCombined];
     private readonly ulong[] _sets = new ulong[1 << MostCombined];
     private readonly HashSet<(int Due, ulong Placed, ulong Sum)> _seen = [];
     private readonly List<BankConfiguration> _found = [];
-
-    private TransferMoves(TransferHistory history, Deadline deadline)
-    {
-        (_history, _deadline, _bits) = (history, deadline, new ulong[history.CertainCount]);
-        _open = new CandidateSets(history.Calls, history.CertainCount, deadline);
-        _unknown = new UnknownTransfers(history, deadline);
-    }
 
     /// <summary>The number of sets of transfers that were compared with a read.</summary>
     public long Tried { get; private set; }
@@ -46,8 +37,8 @@ internal sealed class TransferMoves
 
     public BankConfiguration First()
     {
-        var unused = new ulong[(_history.Count - _history.CertainCount + 63) / 64];
-        return Settle(new BankConfiguration(null, [], 0, 0, _history.Initial, _history.SumOf(_history.Initial), unused, 0));
+        var unused = new ulong[(history.Count - history.CertainCount + 63) / 64];
+        return Settle(new BankConfiguration(null, [], 0, 0, history.Initial, history.SumOf(history.Initial), unused, 0));
     }
 
     /// <summary>The new configurations that are reached by a move with the given number of unknown transfers.</summary>
@@ -55,18 +46,18 @@ internal sealed class TransferMoves
     {
         _found.Clear();
         var sets = Combine(from);
-        if (!_history.IsRead(from.Due))
+        if (!history.IsRead(from.Due))
             AddDue(from, sets, unknown);
         foreach (var read in _open.CertainAt(from.Due))
         {
-            if ((from.Placed & _bits[read]) != 0 || !_history.IsRead(read))
+            if ((from.Placed & _bits[read]) != 0 || !history.IsRead(read))
                 continue;
             Tried += sets.Length;
             for (var i = 0; i < sets.Length; i++)
             {
-                _deadline.Tick();
-                var difference = _history.Sums[read] - from.Sum - _sums[i];
-                if (unknown == 0 ? difference == 0 : !_seen.Contains((from.Due, from.Placed | sets[i], _history.Sums[read])))
+                deadline.Tick();
+                var difference = history.Sums[read] - from.Sum - _sums[i];
+                if (unknown == 0 ? difference == 0 : !_seen.Contains((from.Due, from.Placed | sets[i], history.Sums[read])))
                     AddSum(from, sets[i], difference, unknown);
             }
         }
@@ -80,7 +71,7 @@ internal sealed class TransferMoves
         {
             foreach (var operation in _open.CertainAt(due))
             {
-                _deadline.Tick();
+                deadline.Tick();
                 if (_bits[operation] != 0)
                     continue;
                 if (free == 0)
@@ -95,7 +86,7 @@ internal sealed class TransferMoves
         return true;
     }
 
-    private int UnknownEnd(BankConfiguration from) => _history.CertainCount + _open.UnknownAt(from.Due);
+    private int UnknownEnd(BankConfiguration from) => history.CertainCount + _open.UnknownAt(from.Due);
 
     /// <summary>Computes the sum of every subset of the open transfers.</summary>
     private ReadOnlySpan<ulong> Combine(BankConfiguration from)
@@ -103,10 +94,10 @@ internal sealed class TransferMoves
         var count = 1;
         foreach (var operation in _open.CertainAt(from.Due))
         {
-            if ((from.Placed & _bits[operation]) != 0 || _history.IsRead(operation) || _history.MovesNothing(operation))
+            if ((from.Placed & _bits[operation]) != 0 || history.IsRead(operation) || history.MovesNothing(operation))
                 continue;
             for (var i = 0; i < count; i++)
-                (_sums[count + i], _sets[count + i]) = (_sums[i] + _history.Sums[operation], _sets[i] | _bits[operation]);
+                (_sums[count + i], _sets[count + i]) = (_sums[i] + history.Sums[operation], _sets[i] | _bits[operation]);
             count *= 2;
             if (count == _sums.Length)
                 break;
@@ -119,7 +110,7 @@ internal sealed class TransferMoves
     private void AddDue(BankConfiguration from, ReadOnlySpan<ulong> sets, int unknown)
     {
         var due = from.Due;
-        var isFunded = from.Balances[_history.From[due]] >= _history.Amounts[due];
+        var isFunded = from.Balances[history.From[due]] >= history.Amounts[due];
         if (unknown == 0 && isFunded)
             TryAdd(from, _bits[due]);
         if (unknown == (isFunded ? 1 : 0))
@@ -128,7 +119,7 @@ internal sealed class TransferMoves
             return;
         foreach (var transfer in _unknown.Each(from, UnknownEnd(from)))
         {
-            if (_history.To[transfer] != _history.From[due])
+            if (history.To[transfer] != history.From[due])
                 continue;
             if (unknown == 1)
                 TryAdd(from, _bits[due], transfer);
@@ -142,7 +133,7 @@ internal sealed class TransferMoves
         var due = _bits[from.Due];
         foreach (var set in sets)
         {
-            if ((set & ~due) != 0 && ((set & due) != 0 || _history.MovesNothing(from.Due)))
+            if ((set & ~due) != 0 && ((set & due) != 0 || history.MovesNothing(from.Due)))
                 TryAdd(from, set | due, unknown);
         }
     }
@@ -169,20 +160,21 @@ internal sealed class TransferMoves
                 transfers.Add(operation);
         }
 
-        if (TransferOrder.Find(_history, from.Balances, transfers) is not { } order)
+        if (TransferOrder.Find(history, from.Balances, transfers) is not { } order)
             return false;
         var (balances, sum) = (order.Balances, from.Sum);
         foreach (var operation in _open.CertainAt(from.Due))
         {
             // A transfer that moves nothing still needs funds, and may have had them only partway through this move.
-            if (((from.Placed | certain) & _bits[operation]) != 0 || !_history.MovesNothing(operation) || _history.IsNeutral(operation, balances, 0))
+            if (((from.Placed | certain) & _bits[operation]) != 0 || !history.MovesNothing(operation)
+                || history.IsNeutral(operation, balances, 0))
                 continue;
-            if (TransferOrder.Find(_history, from.Balances, [.. order.Transfers, operation]) is { } longer)
+            if (TransferOrder.Find(history, from.Balances, [.. order.Transfers, operation]) is { } longer)
                 (order, certain) = (longer, certain | _bits[operation]);
         }
 
         foreach (var transfer in order.Transfers)
-            sum += _history.Sums[transfer];
+            sum += history.Sums[transfer];
         var placed = from.Placed | certain;
         if (!_seen.Add((from.Due, placed, sum)))
             return true;
@@ -196,11 +188,11 @@ internal sealed class TransferMoves
     private BankConfiguration Settle(BankConfiguration reached)
     {
         var (due, placed, steps) = (reached.Due, reached.Placed, new List<int>(reached.Steps));
-        while (due < _history.CertainCount)
+        while (due < history.CertainCount)
         {
             foreach (var operation in _open.CertainAt(due))
             {
-                if ((placed & _bits[operation]) != 0 || !_history.IsNeutral(operation, reached.Balances, reached.Sum))
+                if ((placed & _bits[operation]) != 0 || !history.IsNeutral(operation, reached.Balances, reached.Sum))
                     continue;
                 placed |= _bits[operation];
                 steps.Add(operation);
@@ -208,7 +200,7 @@ internal sealed class TransferMoves
 
             if ((placed & _bits[due]) == 0)
                 break;
-            for (; due < _history.CertainCount && (placed & _bits[due]) != 0; due++)
+            for (; due < history.CertainCount && (placed & _bits[due]) != 0; due++)
                 placed &= ~_bits[due];
         }
 

@@ -10,24 +10,20 @@ namespace RaftTorture.Checking.Objects.Banks;
 /// <remarks>
 /// The only violation that it can prove is a wrong total, because it never backtracks by more than <see cref="GoesBackBy"/> operations.
 /// </remarks>
-internal sealed class TransferSearch
+internal sealed class TransferSearch(TransferHistory history, TransferMoves moves, SearchBudget budget)
 {
     private const int GoesBackBy = 100;
 
     /// <summary>The search gives up after trying this many sets of transfers without progress.</summary>
     private const long MostInVain = 50_000_000;
 
-    private readonly int _end;
-    private readonly SearchBudget _budget;
-    private readonly TransferMoves _moves;
+    private readonly int _end = history.CertainCount;
 
     /// <summary>
     /// Configurations, each with the number of unknown transfers in its next move. Those with the fewest unknown transfers in total come
     /// first, and among these the ones that got furthest.
     /// </summary>
     private readonly PriorityQueue<(BankConfiguration From, int Unknown), long> _queue = new();
-
-    private TransferSearch(TransferHistory history, TransferMoves moves, SearchBudget budget) => (_end, _moves, _budget) = (history.CertainCount, moves, budget);
 
     /// <returns>Null if no order was found quickly, which proves nothing.</returns>
     public static SearchResult? Run(TransferHistory history, SearchBudget budget)
@@ -45,19 +41,19 @@ internal sealed class TransferSearch
     private BankConfiguration? FindLast()
     {
         var (furthest, triedBefore) = (0, 0L);
-        Add(_moves.First(), unknown: 0);
-        while (_queue.TryDequeue(out var next, out _) && _moves.Tried - triedBefore < MostInVain && _budget.TrySpendStep())
+        Add(moves.First(), unknown: 0);
+        while (_queue.TryDequeue(out var next, out _) && moves.Tried - triedBefore < MostInVain && budget.TrySpendStep())
         {
             var (from, unknown) = next;
             if (from.Due == _end)
                 return from;
             if (from.Due > furthest)
-                (furthest, triedBefore) = (from.Due, _moves.Tried);
+                (furthest, triedBefore) = (from.Due, moves.Tried);
             if (from.Due < furthest - GoesBackBy)
                 continue;
-            foreach (var reached in _moves.From(from, unknown))
+            foreach (var reached in moves.From(from, unknown))
             {
-                if (!_budget.TryTake(BankConfiguration.Bytes + (sizeof(long) * reached.Balances.Length)))
+                if (!budget.TryTake(BankConfiguration.Bytes + (sizeof(long) * reached.Balances.Length)))
                     return null;
                 Add(reached, unknown: 0);
             }

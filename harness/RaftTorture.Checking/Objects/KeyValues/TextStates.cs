@@ -103,15 +103,13 @@ internal sealed class TextStates
 }
 
 /// <summary>Splits a text into the words it was built from. No word may be a prefix of another, so there is at most one way.</summary>
-internal sealed class WordSplitter
+internal sealed class WordSplitter(int wordCount)
 {
     // Only for lookup, never enumerated.
-    private readonly Dictionary<string, int> _numbers;
+    private readonly Dictionary<string, int> _numbers = new(wordCount);
 
     /// <summary>The lengths of the words, the shortest first.</summary>
     private readonly List<int> _lengths = [];
-
-    private WordSplitter(int words) => _numbers = new Dictionary<string, int>(words);
 
     /// <returns>Null if a word is empty or a prefix of another.</returns>
     public static WordSplitter? Of(List<string> words, Deadline deadline)

@@ -11,14 +11,12 @@ namespace RaftTorture.Checking.Objects.Locks;
 /// that acquire are searched along with the included operations. All others can be removed, because nobody else held the lock between an
 /// acquire and its release.
 /// </remarks>
-internal sealed class LockOmissionRules : IOmissionRules
+internal sealed class LockOmissionRules(IReadOnlyList<Call> known) : IOmissionRules
 {
     public const string AcquireF = "acquire";
     public const string ReleaseF = "release";
 
-    private readonly ILookup<ProcessId, Call> _byProcess;
-
-    private LockOmissionRules(IReadOnlyList<Call> known) => _byProcess = known.ToLookup(call => call.Process);
+    private readonly ILookup<ProcessId, Call> _byProcess = known.ToLookup(call => call.Process);
 
     /// <param name="known">All calls up to the culprit's completion, in order of invocation.</param>
     public static IOmissionRules Of(IReadOnlyList<Call> known)

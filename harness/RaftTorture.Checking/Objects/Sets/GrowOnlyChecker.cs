@@ -255,12 +255,8 @@ internal static class GrowOnlyExplainer
 /// Rules for omitting operations of a collection to which no element is added twice: an omitted addition matters only if an included read
 /// returned its element.
 /// </summary>
-internal sealed class GrowingOmissionRules : IOmissionRules
+internal sealed class GrowingOmissionRules(Additions additions) : IOmissionRules
 {
-    private readonly Additions _additions;
-
-    private GrowingOmissionRules(Additions additions) => _additions = additions;
-
     /// <param name="known">All calls up to the culprit's completion, in order of invocation.</param>
     /// <param name="f">The function that adds an element.</param>
     public static IOmissionRules Of(IReadOnlyList<Call> known, string f) =>
@@ -276,8 +272,8 @@ internal sealed class GrowingOmissionRules : IOmissionRules
                 continue;
             foreach (var element in read.Elements.Span)
             {
-                if (_additions.MayHold(element) && isTaken.Add(_additions.Of(element).InvokedAt))
-                    needed.Add(_additions.Of(element));
+                if (additions.MayHold(element) && isTaken.Add(additions.Of(element).InvokedAt))
+                    needed.Add(additions.Of(element));
             }
 
             longest = read.Elements;

@@ -30,9 +30,7 @@ public sealed class SetChecker : IChecker
 
     private static Value[] Added(Value.Items from, Value.Items to)
     {
-        var before = new HashSet<Value>(from.Span.Length);
-        foreach (var element in from.Span)
-            before.Add(element);
+        HashSet<Value> before = [with(capacity: from.Span.Length), .. from.Span];
         return [.. to.Content.Where(element => !before.Contains(element))];
     }
 }
