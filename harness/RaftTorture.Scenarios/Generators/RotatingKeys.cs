@@ -11,25 +11,13 @@ public sealed record KeyOperations(string Key, IGenerator<Operation> Load);
 /// each key, so that it can be checked however long the run is.
 /// </summary>
 /// <remarks>Each operation picks a random active key instead of the next one, so that workers also collide on the same key.</remarks>
-internal sealed record RotatingKeys : IGenerator<Operation>
+/// <param name="KeyCount">The number of active keys.</param>
+/// <param name="Open">Creates the load of the n-th key, counted from 0. It must emit at least one operation.</param>
+internal sealed record RotatingKeys(int KeyCount, SeededRandom SeededRandom, Func<long, KeyOperations> Open) : IGenerator<Operation>
 {
-    private readonly Func<long, KeyOperations> _open;
+    private ImmutableArray<KeyOperations> InPlay { get; init; } = [.. Enumerable.Range(0, KeyCount).Select(number => Open(number))];
 
-    /// <param name="keyCount">The number of active keys.</param>
-    /// <param name="open">Creates the load of the n-th key, counted from 0. It must emit at least one operation.</param>
-    public RotatingKeys(int keyCount, SeededRandom random, Func<long, KeyOperations> open)
-    {
-        _open = open;
-        SeededRandom = random;
-        InPlay = [.. Enumerable.Range(0, keyCount).Select(number => open(number))];
-        Opened = keyCount;
-    }
-
-    private SeededRandom SeededRandom { get; init; }
-
-    private ImmutableArray<KeyOperations> InPlay { get; init; }
-
-    private long Opened { get; init; }
+    private long Opened { get; init; } = KeyCount;
 
     public Step<Operation> Next(Context context)
     {
@@ -56,5 +44,5 @@ internal sealed record RotatingKeys : IGenerator<Operation>
     private RotatingKeys With(int lane, IGenerator<Operation> load) =>
         this with { InPlay = InPlay.SetItem(lane, InPlay[lane] with { Load = load }) };
 
-    private RotatingKeys Retire(int lane) => this with { InPlay = InPlay.SetItem(lane, _open(Opened)), Opened = Opened + 1 };
+    private RotatingKeys Retire(int lane) => this with { InPlay = InPlay.SetItem(lane, Open(Opened)), Opened = Opened + 1 };
 }

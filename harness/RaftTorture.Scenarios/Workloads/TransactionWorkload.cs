@@ -31,42 +31,30 @@ public static class TransactionWorkload
 /// Generates transactions over the active keys. Some keys are used more than others, so that transactions conflict. A key is replaced after
 /// the plan's number of operations.
 /// </summary>
-internal sealed record TransactionLoad : IGenerator<Operation>
+internal sealed record TransactionLoad(string Write, Plan Plan, Func<long, string> NameOf, SeededRandom SeededRandom)
+    : IGenerator<Operation>
 {
-    private readonly string _write;
-    private readonly int _maxParts;
-    private readonly int _operationsPerKey;
-    private readonly Func<long, string> _nameOf;
-
-    public TransactionLoad(string write, Plan plan, Func<long, string> nameOf, SeededRandom random)
-    {
-        (_write, _maxParts, _operationsPerKey, _nameOf, SeededRandom) =
-            (write, plan.MaxTransactionLength, plan.OperationsPerKey, nameOf, random);
-        Keys = [.. Enumerable.Range(0, plan.KeyCount).Select(number => new ActiveKey(number, 0, 0))];
-        Opened = plan.KeyCount;
-    }
-
     /// <param name="Written">The number of writes so far, which is also the last written value.</param>
     private sealed record ActiveKey(long Number, int Operations, int Written);
 
-    private SeededRandom SeededRandom { get; init; }
+    private ImmutableArray<ActiveKey> Keys { get; init; } =
+        [.. Enumerable.Range(0, Plan.KeyCount).Select(number => new ActiveKey(number, 0, 0))];
 
-    private ImmutableArray<ActiveKey> Keys { get; init; }
-
-    private long Opened { get; init; }
+    private long Opened { get; init; } = Plan.KeyCount;
 
     public Step<Operation> Next(Context context)
     {
         var (random, keys, opened) = (SeededRandom, Keys.ToBuilder(), Opened);
-        var parts = new MicroOperation[1 + random.Below(_maxParts)];
+        var parts = new MicroOperation[1 + random.Below(Plan.MaxTransactionLength)];
         for (var i = 0; i < parts.Length; i++)
         {
             var at = Math.Min(random.Below(keys.Count), random.Below(keys.Count));
-            if (keys[at].Operations == _operationsPerKey)
+            if (keys[at].Operations == Plan.OperationsPerKey)
                 keys[at] = new ActiveKey(opened++, 0, 0);
             var isWrite = random.Below(2) == 0;
             keys[at] = keys[at] with { Operations = keys[at].Operations + 1, Written = keys[at].Written + (isWrite ? 1 : 0) };
-            parts[i] = new MicroOperation(isWrite ? _write : MicroOperation.Read, _nameOf(keys[at].Number), isWrite ? Value.Of(keys[at].Written) : Value.Absent);
+            var value = isWrite ? Value.Of(keys[at].Written) : Value.Absent;
+            parts[i] = new MicroOperation(isWrite ? Write : MicroOperation.Read, NameOf(keys[at].Number), value);
         }
 
         return new Step<Operation>.Emit(MicroOperation.Transaction(parts), context.Free[0], this with { SeededRandom = random, Keys = keys.ToImmutable(), Opened = opened });

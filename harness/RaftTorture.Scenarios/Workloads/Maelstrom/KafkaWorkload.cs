@@ -26,19 +26,14 @@ public static class KafkaWorkload
         SettleSeconds = MaelstromChecker.SettleSeconds,
     };
 
-    private sealed record Load : IGenerator<Operation>
+    private sealed record Load(SeededRandom SeededRandom, Plan Plan) : IGenerator<Operation>
     {
         /// <summary>One in this many operations is an assignment.</summary>
         private const int AssignOneIn = 16;
 
-        private readonly int _messagesPerKey;
-
-        public Load(SeededRandom random, Plan plan) => (SeededRandom, Sent, _messagesPerKey) = (random, [.. Enumerable.Range(0, plan.KeyCount).Select(key => ((long)key, 0))], plan.OperationsPerKey);
-
-        private SeededRandom SeededRandom { get; init; }
-
         /// <summary>The active logs, each with the number of its messages, which is also the last one.</summary>
-        private ImmutableArray<(long Key, int Count)> Sent { get; init; }
+        private ImmutableArray<(long Key, int Count)> Sent { get; init; } =
+            [.. Enumerable.Range(0, Plan.KeyCount).Select(key => ((long)key, 0))];
 
         public Step<Operation> Next(Context context)
         {
@@ -48,7 +43,7 @@ public static class KafkaWorkload
                 return new Step<Operation>.Emit(new Operation(Functions.Assign, Operation.NoKey, Value.Of(sent.Select(log => Value.Of($"{log.Key}")))), context.Free[0], this with { SeededRandom = random });
             if (random.Below(2) == 0)
                 return new Step<Operation>.Emit(new Operation(Functions.Poll, Operation.NoKey, Value.Absent), context.Free[0], this with { SeededRandom = random });
-            if (sent[at].Count == _messagesPerKey)
+            if (sent[at].Count == Plan.OperationsPerKey)
                 sent = sent.SetItem(at, (sent.Max(log => log.Key) + 1, 0));
             sent = sent.SetItem(at, (sent[at].Key, sent[at].Count + 1));
             return new Step<Operation>.Emit(new Operation(Functions.Send, $"{sent[at].Key}", Value.Of(sent[at].Count)), context.Free[0], this with { SeededRandom = random, Sent = sent });
