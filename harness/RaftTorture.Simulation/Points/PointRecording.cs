@@ -21,18 +21,10 @@ public sealed record PassedPoint(ClusterActivity Step, NodeId Node, SystemCallPo
 /// Runs a scene and lists the crash points that its nodes pass. With a fault at one of these points, the same plan gives the same run up to
 /// that point.
 /// </summary>
-public sealed class PointRecording
+/// <param name="Run">The run without a fault at any point. If it has a finding, the bug shows without one.</param>
+/// <param name="Points">The points, in order of time.</param>
+public sealed record PointRecording(PointScene Scene, RunResult Run, ImmutableArray<PassedPoint> Points)
 {
-    private PointRecording(PointScene scene, RunResult run, ImmutableArray<PassedPoint> points) => (Scene, Run, Points) = (scene, run, points);
-
-    public PointScene Scene { get; }
-
-    /// <summary>The run without a fault at any point. If it has a finding, the bug shows without one.</summary>
-    public RunResult Run { get; }
-
-    /// <summary>The points, in order of time.</summary>
-    public ImmutableArray<PassedPoint> Points { get; }
-
     /// <param name="seed">Decides every delay, timeout and command.</param>
     public static PointRecording Of(PointScene scene, ulong seed, ReplicaHooks hooks)
     {
