@@ -1,6 +1,5 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Formats;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Models;
 using RaftTorture.Checking.Transactions;
 

@@ -1,5 +1,4 @@
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Objects.Banks;
 using RaftTorture.Checking.Objects.Counters;
 using RaftTorture.Checking.Objects.KeyValues;

@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using RaftTorture.Kv;
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 
 namespace RaftTorture.Mutants;
 

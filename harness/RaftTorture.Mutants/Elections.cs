@@ -1,6 +1,3 @@
-using RaftTorture.Raft;
-using RaftTorture.Replica;
-
 namespace RaftTorture.Mutants;
 
 /// <summary>Restarts without its vote (Figure 2: votedFor is persistent).</summary>

@@ -1,6 +1,4 @@
 using System.Collections.Immutable;
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 
 namespace RaftTorture.Mutants;
 

@@ -1,5 +1,3 @@
-using RaftTorture.Raft;
-
 namespace RaftTorture.Mutants;
 
 /// <summary>Changes the configuration before the leader has committed an entry in its term: Ongaro's single-server bug of 2015.</summary>

@@ -1,7 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 
 namespace RaftTorture.Mutants;
 

@@ -1,5 +1,3 @@
-using RaftTorture.Replica;
-
 namespace RaftTorture.Mutants;
 
 /// <summary>All mutants, grouped by the part of Raft.</summary>

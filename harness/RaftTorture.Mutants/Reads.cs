@@ -1,6 +1,3 @@
-using RaftTorture.Raft;
-using RaftTorture.Replica;
-
 namespace RaftTorture.Mutants;
 
 /// <summary>Serves reads as soon as it believes that it leads (thesis 6.4 requires a quorum's confirmation).</summary>

@@ -1,6 +1,3 @@
-using RaftTorture.Raft;
-using RaftTorture.Replica;
-
 namespace RaftTorture.Mutants;
 
 /// <summary>Appends after any entry at the previous index, whatever its term (section 5.3, the consistency check).</summary>

@@ -1,6 +1,4 @@
 using RaftTorture.Kv;
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 
 namespace RaftTorture.Mutants;
 

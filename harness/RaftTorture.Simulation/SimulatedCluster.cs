@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 using RaftTorture.Replica.Wire;
 using RaftTorture.Simulation.Invariants;
 using RaftTorture.Simulation.Networks;

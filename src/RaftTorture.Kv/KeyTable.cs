@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Kv;
 
 /// <summary>The keys and values, with an incrementally updated hash of all of them.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Kv;
 
 /// <summary>The result of a command.</summary>

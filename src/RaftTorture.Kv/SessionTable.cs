@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Kv;
 
 /// <summary>The open sessions by number, with a queue of their expiry times.</summary>

@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
 using RaftTorture.Node.Tracing;
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 
 namespace RaftTorture.Node;
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using RaftTorture.Raft;
 
 namespace RaftTorture.Node;
 

@@ -2,8 +2,6 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using RaftTorture.Node.Options;
 using RaftTorture.Node.Peers;
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 using RaftTorture.Replica.Storage;
 
 namespace RaftTorture.Node;

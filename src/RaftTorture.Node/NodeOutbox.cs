@@ -1,8 +1,6 @@
 using System.Collections.Concurrent;
 using RaftTorture.Node.Peers;
 using RaftTorture.Node.Tracing;
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 
 namespace RaftTorture.Node;
 

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net;
 using System.Net.Sockets;
 using RaftTorture.Node.Http;
 using RaftTorture.Node.Options;
@@ -7,8 +6,6 @@ using RaftTorture.Node.Peers;
 using RaftTorture.Node.Security;
 using RaftTorture.Node.Storage;
 using RaftTorture.Node.Tracing;
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 using RaftTorture.Replica.Storage;
 using RaftTorture.Replica.Tracing;
 

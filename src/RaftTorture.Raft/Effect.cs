@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Raft;
 
 /// <summary>An instruction to the host. Effects are an ordered list: the host must complete each one before it starts the next.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Raft;
 
 /// <summary>An event that a server handles. The core takes one at a time.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Raft;
 
 /// <summary>A message from one server to another. Requests and replies are both one-way: no sender blocks on an answer.</summary>

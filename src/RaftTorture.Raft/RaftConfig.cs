@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Raft;
 
 /// <summary>The settings of a server, fixed when it starts.</summary>

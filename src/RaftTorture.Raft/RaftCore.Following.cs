@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Raft;
 
 /// <summary>Log replication on a follower (section 5.3).</summary>

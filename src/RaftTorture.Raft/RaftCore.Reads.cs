@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Raft;
 
 /// <summary>Linearizable reads on the leader, without log entries: ReadIndex and leases (section 8, thesis 6.4).</summary>

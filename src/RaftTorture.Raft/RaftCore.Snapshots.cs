@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Raft;
 
 /// <summary>Log compaction and snapshot transfers (section 7).</summary>

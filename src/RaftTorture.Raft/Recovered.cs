@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Raft;
 
 /// <summary>The state that a server finds on its disk when it starts.</summary>

@@ -1,5 +1,4 @@
 using RaftTorture.Kv;
-using RaftTorture.Raft;
 using RaftTorture.Replica.Storage;
 
 namespace RaftTorture.Replica;

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using RaftTorture.Kv;
 using RaftTorture.Kv.Api;
-using RaftTorture.Raft;
 
 namespace RaftTorture.Replica;
 

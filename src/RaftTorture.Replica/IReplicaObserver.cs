@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Raft;
-
 namespace RaftTorture.Replica;
 
 /// <summary>Observes a replica without changing it: writes a trace in a node, checks invariants in the simulator.</summary>

@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using System.Diagnostics;
 using RaftTorture.Kv;
-using RaftTorture.Raft;
 
 namespace RaftTorture.Replica;
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using RaftTorture.Kv;
-using RaftTorture.Raft;
 using RaftTorture.Replica.Storage;
 
 namespace RaftTorture.Replica;

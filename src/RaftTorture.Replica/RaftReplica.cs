@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using RaftTorture.Kv;
-using RaftTorture.Raft;
 using RaftTorture.Replica.Storage;
 
 namespace RaftTorture.Replica;

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Raft;
-
 namespace RaftTorture.Replica;
 
 /// <summary>The settings of a replica apart from <see cref="RaftConfig"/>.</summary>

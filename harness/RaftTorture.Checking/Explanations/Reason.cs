@@ -1,6 +1,3 @@
-using RaftTorture.Checking.Histories;
-using RaftTorture.Checking.Results;
-
 namespace RaftTorture.Checking.Explanations;
 
 /// <summary>A specific reason why a history is impossible.</summary>

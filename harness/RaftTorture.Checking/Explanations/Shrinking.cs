@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Histories;
-
 namespace RaftTorture.Checking.Explanations;
 
 /// <summary>Delta debugging (Zeller and Hildebrandt 2002): removes calls that are not needed, large groups first.</summary>

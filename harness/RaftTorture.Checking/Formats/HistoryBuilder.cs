@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Histories;
-
 namespace RaftTorture.Checking.Formats;
 
 /// <summary>An event as read from a file, and which of its optional fields were present.</summary>

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Text;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Formats.Edn;
-using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Checking.Formats;
 

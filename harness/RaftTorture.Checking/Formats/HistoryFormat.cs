@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Checking.Formats;
 

@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Histories;
-
 namespace RaftTorture.Checking.Formats;
 
 /// <summary>The meaning of a read that returned null.</summary>

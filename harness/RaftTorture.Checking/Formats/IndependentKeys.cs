@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
 using RaftTorture.Checking.Formats.Edn;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Checking.Results;
 
 namespace RaftTorture.Checking.Formats;
 

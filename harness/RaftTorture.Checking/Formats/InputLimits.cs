@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Histories;
-
 namespace RaftTorture.Checking.Formats;
 
 /// <summary>The limits of all formats, which docs/histories/check.md states. They protect the stack and the memory.</summary>

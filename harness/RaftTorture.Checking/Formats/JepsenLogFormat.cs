@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using RaftTorture.Checking.Formats.Edn;
-using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Checking.Formats;
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Checking.Formats;
 

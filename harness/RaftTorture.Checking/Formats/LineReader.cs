@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Histories;
-
 namespace RaftTorture.Checking.Formats;
 
 /// <summary>Reads a stream line by line into one buffer, so that memory use depends only on the longest line.</summary>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Checking.Formats;
 

@@ -1,6 +1,3 @@
-using RaftTorture.Checking.Core;
-using RaftTorture.Checking.Results;
-
 namespace RaftTorture.Checking.Histories;
 
 /// <summary>

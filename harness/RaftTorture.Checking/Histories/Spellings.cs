@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Results;
-
 namespace RaftTorture.Checking.Histories;
 
 /// <summary>Helpers with which the models validate and normalise the events of other tools.</summary>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Checking.Models;
 

@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Histories;
-
 namespace RaftTorture.Checking.Models;
 
 /// <summary>A map from keys to values. Maps with the same pairs are equal.</summary>

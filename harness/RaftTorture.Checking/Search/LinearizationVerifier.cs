@@ -1,6 +1,4 @@
 using System.Numerics;
-using RaftTorture.Checking.Core;
-using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Checking.Search;
 

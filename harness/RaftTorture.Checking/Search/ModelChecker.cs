@@ -1,8 +1,5 @@
-using RaftTorture.Checking.Core;
 using RaftTorture.Checking.Explanations;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Models;
-using RaftTorture.Checking.Results;
 using RaftTorture.Checking.Search;
 using RaftTorture.Checking.Verdicts;
 

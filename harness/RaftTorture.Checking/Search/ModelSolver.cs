@@ -1,5 +1,4 @@
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Core;
 using RaftTorture.Checking.Models;
 
 namespace RaftTorture.Checking.Search;

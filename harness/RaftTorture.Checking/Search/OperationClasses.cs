@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Checking.Search;
 

@@ -1,5 +1,4 @@
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Core;
 
 namespace RaftTorture.Checking.Search;
 

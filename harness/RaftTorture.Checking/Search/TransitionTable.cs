@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Core;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Models;
 
 namespace RaftTorture.Checking.Search;

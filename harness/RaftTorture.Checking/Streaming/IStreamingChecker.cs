@@ -1,5 +1,4 @@
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Checking.Streaming;
 

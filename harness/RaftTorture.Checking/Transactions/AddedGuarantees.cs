@@ -1,6 +1,3 @@
-using RaftTorture.Checking.Core;
-using RaftTorture.Checking.Results;
-
 namespace RaftTorture.Checking.Transactions;
 
 /// <summary>Checks an <see cref="AddedGuarantee"/> of transactions that are known to be read committed. That needs no search.</summary>

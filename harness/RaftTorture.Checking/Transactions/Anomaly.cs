@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using RaftTorture.Checking.Results;
 
 namespace RaftTorture.Checking.Transactions;
 

@@ -1,7 +1,3 @@
-using RaftTorture.Checking.Core;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Checking.Results;
-
 namespace RaftTorture.Checking.Transactions;
 
 /// <summary>One step of a cycle: why a transaction must come before the next.</summary>

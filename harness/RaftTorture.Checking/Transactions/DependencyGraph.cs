@@ -1,7 +1,5 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
-using RaftTorture.Checking.Core;
-using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Checking.Transactions;
 

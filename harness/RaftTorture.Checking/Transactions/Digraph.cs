@@ -1,5 +1,4 @@
 using System.Buffers;
-using RaftTorture.Checking.Core;
 
 namespace RaftTorture.Checking.Transactions;
 

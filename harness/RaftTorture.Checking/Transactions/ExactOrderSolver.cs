@@ -1,6 +1,3 @@
-using RaftTorture.Checking.Core;
-using RaftTorture.Checking.Histories;
-
 namespace RaftTorture.Checking.Transactions;
 
 /// <summary>

@@ -1,7 +1,3 @@
-using RaftTorture.Checking.Core;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Checking.Results;
-
 namespace RaftTorture.Checking.Transactions;
 
 /// <summary>

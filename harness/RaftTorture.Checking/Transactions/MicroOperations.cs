@@ -1,6 +1,3 @@
-using RaftTorture.Checking.Histories;
-using RaftTorture.Checking.Results;
-
 namespace RaftTorture.Checking.Transactions;
 
 /// <summary>The operations of a transaction, with Jepsen's spellings: <c>[:r 7 nil]</c> or <c>[:read 7 nil]</c>.</summary>

@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Core;
-
 namespace RaftTorture.Checking.Transactions;
 
 /// <summary>What is known of the order in which the writes of each key took effect.</summary>

@@ -1,7 +1,3 @@
-using RaftTorture.Checking.Core;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Checking.Results;
-
 namespace RaftTorture.Checking.Transactions;
 
 /// <summary>Finds a probable order of the writes to each register. Reads of registers do not show it.</summary>

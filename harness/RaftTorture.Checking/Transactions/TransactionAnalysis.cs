@@ -1,7 +1,3 @@
-using RaftTorture.Checking.Core;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Checking.Results;
-
 namespace RaftTorture.Checking.Transactions;
 
 /// <summary>Finds the anomalies of some transactions, and with them the consistency levels that are ruled out.</summary>

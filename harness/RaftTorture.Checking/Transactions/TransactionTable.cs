@@ -1,6 +1,4 @@
 using System.Collections.Immutable;
-using RaftTorture.Checking.Core;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Models;
 
 namespace RaftTorture.Checking.Transactions;

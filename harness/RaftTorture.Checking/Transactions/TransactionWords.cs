@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using RaftTorture.Checking.Explanations;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Checking.Results;
 
 namespace RaftTorture.Checking.Transactions;
 

@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Histories;
-
 namespace RaftTorture.Checking.Transactions;
 
 /// <summary>In which order the writes of each key took effect, as far as that is known, and which of them each read returned.</summary>

@@ -1,8 +1,5 @@
 using System.Diagnostics;
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Core;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Checking.Results;
 
 namespace RaftTorture.Checking.Verdicts;
 

@@ -1,6 +1,4 @@
 using System.Text.Json.Serialization;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Checking.Results;
 
 namespace RaftTorture.Checking.Checkers;
 

@@ -1,7 +1,4 @@
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Core;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Checking.Results;
 
 namespace RaftTorture.Checking.Verdicts;
 

@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using RaftTorture.Scenarios.Faults.Explicit;
 using RaftTorture.Scenarios.Faults.Sequences;
 using RaftTorture.Scenarios.Faults.Triggers;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Faults;
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Explicit;
 using RaftTorture.Scenarios.Faults.Sequences;

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads.Maelstrom;
 
 namespace RaftTorture.Scenarios.Workloads;

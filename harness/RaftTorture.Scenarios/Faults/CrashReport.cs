@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
-using RaftTorture.Checking.Checkers;
 
 namespace RaftTorture.Scenarios.Faults;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Scenarios.Faults;
 
 /// <content>Faults of the clocks that nodes read. Names as in Jepsen's <c>nemesis.time</c> where it has one.</content>

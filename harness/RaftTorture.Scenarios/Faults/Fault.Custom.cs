@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Scenarios.Faults;
 
 /// <content>Faults that a system, a target file or a test defines. The schedule knows only their names.</content>

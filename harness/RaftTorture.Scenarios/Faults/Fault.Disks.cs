@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Scenarios.Faults;
 
 /// <content>Faults of the nodes' disks.</content>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Scenarios.Faults;
 
 /// <content>The ways in which a deployment stops nodes. Those outside Raft's model are internal, so a scenario cannot use them.</content>

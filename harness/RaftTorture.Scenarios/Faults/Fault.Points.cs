@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using RaftTorture.Scenarios.Faults.Points;
 
 namespace RaftTorture.Scenarios.Faults;

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Masking;
 
 namespace RaftTorture.Scenarios.Faults;

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Scenarios.Faults;
 
 /// <summary>The directed links that a partition of each shape cuts. The order of the nodes decides their positions.</summary>

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Text.RegularExpressions;
-using RaftTorture.Checking.Checkers;
 
 namespace RaftTorture.Scenarios.Faults;
 

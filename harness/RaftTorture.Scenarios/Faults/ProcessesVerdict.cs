@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Globalization;
-using RaftTorture.Checking.Checkers;
 
 namespace RaftTorture.Scenarios.Faults;
 

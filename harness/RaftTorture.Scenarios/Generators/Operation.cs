@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Scenarios.Workloads;

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Scenarios.Generators;

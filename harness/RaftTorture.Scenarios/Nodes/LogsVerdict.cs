@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.RegularExpressions;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Scenarios.Nodes;

@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
 using System.Globalization;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Nodes;
 

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Operations;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Scenarios.Plans;
 
 /// <summary>The failures of a run that trace back to the same moment.</summary>

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using RaftTorture.Checking.Transactions;
 
 namespace RaftTorture.Scenarios.Plans;

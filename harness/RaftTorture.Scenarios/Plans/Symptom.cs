@@ -1,4 +1,3 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Scenarios.Plans;

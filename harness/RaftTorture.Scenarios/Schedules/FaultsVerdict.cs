@@ -1,8 +1,5 @@
-using System.Collections.Immutable;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Faults.Explicit;
 using RaftTorture.Scenarios.Faults.Triggers;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Faults;
 

@@ -1,10 +1,6 @@
-using System.Collections.Immutable;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Faults.Triggers;
-using RaftTorture.Scenarios.Generators;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Scenarios.Schedules;

@@ -1,5 +1,4 @@
 using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Generators;
 
 namespace RaftTorture.Scenarios.Workloads;
 

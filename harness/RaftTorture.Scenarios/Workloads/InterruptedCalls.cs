@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using RaftTorture.Checking.Checkers;
 
 namespace RaftTorture.Scenarios.Workloads;
 

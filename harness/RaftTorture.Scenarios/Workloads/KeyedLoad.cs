@@ -1,6 +1,3 @@
-using RaftTorture.Scenarios.Generators;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Scenarios.Workloads;
 
 /// <summary>Distributes a workload over keys. A key is retired after the plan's number of operations and replaced by a new one.</summary>

@@ -1,6 +1,4 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Workloads;
 

@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
 using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Generators;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Workloads;
 

@@ -1,8 +1,5 @@
-using System.Collections.Immutable;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Objects.Queues;
-using RaftTorture.Scenarios.Generators;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Workloads;
 

@@ -1,9 +1,5 @@
-using System.Collections.Immutable;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Streaming;
-using RaftTorture.Scenarios.Generators;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Workloads;
 

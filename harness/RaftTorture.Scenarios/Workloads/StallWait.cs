@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Checkers;
-
 namespace RaftTorture.Scenarios.Workloads;
 
 /// <summary>

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Kv;
 using RaftTorture.Kv.Api;
-using RaftTorture.Replica;
 using RaftTorture.Scenarios.Generators;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Diagnostics;
-using RaftTorture.Raft;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Generators;
 using RaftTorture.Simulation.Nodes;

@@ -3,8 +3,6 @@ using RaftTorture.Checking.Histories;
 using RaftTorture.Client;
 using RaftTorture.Kv;
 using RaftTorture.Kv.Api;
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 using RaftTorture.Simulation.Nodes;
 using RaftTorture.Simulation.Time;
 

@@ -1,6 +1,5 @@
 using RaftTorture.Checking.Histories;
 using RaftTorture.Kv;
-using RaftTorture.Raft;
 
 namespace RaftTorture.Simulation.Clients;
 

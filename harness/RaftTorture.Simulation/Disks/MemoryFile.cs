@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using RaftTorture.Raft;
 using RaftTorture.Replica.Storage;
 
 namespace RaftTorture.Simulation.Disks;

@@ -1,5 +1,3 @@
-using RaftTorture.Raft;
-
 namespace RaftTorture.Simulation.Faults;
 
 /// <summary>Describes what a fault does, in a sentence without the full stop.</summary>

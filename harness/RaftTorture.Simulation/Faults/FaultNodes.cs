@@ -1,5 +1,3 @@
-using RaftTorture.Raft;
-
 namespace RaftTorture.Simulation.Faults;
 
 /// <summary>Renumbers the nodes that a fault names, to adapt it to a plan with a different set of nodes.</summary>

@@ -1,5 +1,3 @@
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 using RaftTorture.Simulation.Nodes;
 
 namespace RaftTorture.Simulation.Faults;

@@ -1,5 +1,3 @@
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 using RaftTorture.Simulation.Clients;
 using RaftTorture.Simulation.Runs;
 

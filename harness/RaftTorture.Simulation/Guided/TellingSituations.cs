@@ -1,4 +1,3 @@
-using RaftTorture.Raft;
 using RaftTorture.Scenarios.Faults.Points;
 using RaftTorture.Simulation.Clients;
 using RaftTorture.Simulation.Faults;

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using RaftTorture.Raft;
 
 namespace RaftTorture.Simulation.Invariants;
 

@@ -1,5 +1,3 @@
-using RaftTorture.Raft;
-
 namespace RaftTorture.Simulation.Invariants;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Raft;
 using RaftTorture.Simulation.Disks;
 
 namespace RaftTorture.Simulation.Invariants;

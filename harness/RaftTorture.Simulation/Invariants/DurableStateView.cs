@@ -1,5 +1,3 @@
-using RaftTorture.Raft;
-
 namespace RaftTorture.Simulation.Invariants;
 
 /// <summary>The durable state of a node: what a power cut at this moment would leave.</summary>

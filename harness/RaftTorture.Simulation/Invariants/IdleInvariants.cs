@@ -1,6 +1,3 @@
-using RaftTorture.Raft;
-using RaftTorture.Replica;
-
 namespace RaftTorture.Simulation.Invariants;
 
 /// <summary>A property that every node must reach once the faults have ended and the clients have stopped.</summary>

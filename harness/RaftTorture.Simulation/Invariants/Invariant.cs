@@ -1,5 +1,4 @@
 using RaftTorture.Kv;
-using RaftTorture.Raft;
 
 namespace RaftTorture.Simulation.Invariants;
 

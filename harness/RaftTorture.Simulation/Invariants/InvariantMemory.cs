@@ -1,5 +1,3 @@
-using RaftTorture.Raft;
-
 namespace RaftTorture.Simulation.Invariants;
 
 /// <summary>All entries that any node has ever considered committed, with the term in which that was first seen.</summary>

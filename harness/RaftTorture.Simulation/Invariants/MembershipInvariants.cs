@@ -1,5 +1,4 @@
 using System.Numerics;
-using RaftTorture.Raft;
 
 namespace RaftTorture.Simulation.Invariants;
 

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Raft;
-
 namespace RaftTorture.Simulation.Invariants;
 
 /// <summary>The real state of a node, as the simulator sees it. It is updated with each step. The log is the node's own list, not a copy.</summary>

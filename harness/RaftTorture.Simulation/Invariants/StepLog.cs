@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Text;
-using RaftTorture.Raft;
 
 namespace RaftTorture.Simulation.Invariants;
 

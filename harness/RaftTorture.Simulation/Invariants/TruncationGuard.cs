@@ -1,5 +1,3 @@
-using RaftTorture.Raft;
-
 namespace RaftTorture.Simulation.Invariants;
 
 /// <summary>Only uncommitted entries are removed, and only if conflicting entries replace them (section 5.3).</summary>

@@ -1,7 +1,5 @@
 using RaftTorture.Kv;
 using RaftTorture.Kv.Api;
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 using RaftTorture.Simulation.Networks;
 using RaftTorture.Simulation.Nodes;
 using RaftTorture.Simulation.Runs;

@@ -1,5 +1,3 @@
-using RaftTorture.Raft;
-
 namespace RaftTorture.Simulation.ModelChecking;
 
 /// <summary>The bounds of a model that is small enough to be explored completely.</summary>

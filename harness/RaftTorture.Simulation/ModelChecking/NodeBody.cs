@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 using RaftTorture.Simulation.Invariants;
 
 namespace RaftTorture.Simulation.ModelChecking;

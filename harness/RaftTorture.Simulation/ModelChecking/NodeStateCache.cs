@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 using RaftTorture.Simulation.Invariants;
 
 namespace RaftTorture.Simulation.ModelChecking;

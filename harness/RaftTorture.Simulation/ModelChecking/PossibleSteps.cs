@@ -1,5 +1,3 @@
-using RaftTorture.Raft;
-
 namespace RaftTorture.Simulation.ModelChecking;
 
 /// <summary>Generates every possible next step of a model state.</summary>

@@ -1,5 +1,3 @@
-using RaftTorture.Raft;
-
 namespace RaftTorture.Simulation.Networks;
 
 /// <summary>The kinds of messages that a filter can drop.</summary>

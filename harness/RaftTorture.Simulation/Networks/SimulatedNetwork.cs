@@ -1,5 +1,4 @@
 using System.Buffers;
-using RaftTorture.Raft;
 using RaftTorture.Replica.Storage;
 using RaftTorture.Replica.Wire;
 using RaftTorture.Simulation.Nodes;

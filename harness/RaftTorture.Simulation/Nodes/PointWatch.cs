@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Raft;
 using RaftTorture.Scenarios.Faults.Points;
 using RaftTorture.Simulation.Faults;
 using RaftTorture.Simulation.Networks;

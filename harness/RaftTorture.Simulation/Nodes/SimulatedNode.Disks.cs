@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Raft;
 using RaftTorture.Replica.Storage;
 using RaftTorture.Simulation.Disks;
 

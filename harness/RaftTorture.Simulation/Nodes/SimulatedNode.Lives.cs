@@ -1,5 +1,3 @@
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 using RaftTorture.Replica.Storage;
 using RaftTorture.Simulation.Invariants;
 

@@ -1,6 +1,4 @@
 using RaftTorture.Kv.Api;
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 using RaftTorture.Replica.Storage;
 using RaftTorture.Scenarios.Faults.Points;
 using RaftTorture.Simulation.Disks;

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 using RaftTorture.Scenarios.Faults.Points;
 using RaftTorture.Simulation.Nodes;
 using RaftTorture.Simulation.Runs;

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Numerics;
-using RaftTorture.Raft;
 using RaftTorture.Scenarios.Faults.Points;
 using RaftTorture.Simulation.Clients;
 using RaftTorture.Simulation.Faults;

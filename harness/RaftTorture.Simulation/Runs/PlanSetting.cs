@@ -1,4 +1,3 @@
-using RaftTorture.Raft;
 using RaftTorture.Simulation.Clients;
 
 namespace RaftTorture.Simulation.Runs;

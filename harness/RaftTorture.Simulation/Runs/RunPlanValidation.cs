@@ -1,5 +1,4 @@
 using RaftTorture.Kv;
-using RaftTorture.Raft;
 using RaftTorture.Simulation.Clients;
 using RaftTorture.Simulation.Faults;
 using RaftTorture.Simulation.Networks;

@@ -1,6 +1,5 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
-using RaftTorture.Raft;
 using RaftTorture.Simulation.Clients;
 
 namespace RaftTorture.Simulation.Runs;

@@ -1,5 +1,3 @@
-using RaftTorture.Replica;
-
 namespace RaftTorture.Simulation.Runs;
 
 /// <summary>

@@ -1,9 +1,6 @@
 using System.Buffers;
-using System.Collections.Immutable;
 using System.Text.Json;
 using RaftTorture.Checking.Histories;
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 using RaftTorture.Replica.Storage;
 using RaftTorture.Replica.Tracing;
 
@@ -26,7 +23,7 @@ public sealed class RunTrace
 
     /// <summary>Traces a node as the tracer of a real node would.</summary>
     /// <param name="nowNs">The node's own time.</param>
-    internal Tracer CreateTracer( NodeId node, Incarnation incarnation, Func<long> nowNs)
+    internal Tracer CreateTracer(NodeId node, Incarnation incarnation, Func<long> nowNs)
     {
         _running[node] = new NodeLines(this, nowNs);
         return new Tracer(new TraceHeader("simulation", node, incarnation.Value), _running[node], nowNs);

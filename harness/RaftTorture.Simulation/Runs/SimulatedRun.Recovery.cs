@@ -1,7 +1,6 @@
 using RaftTorture.Checking.Histories;
 using RaftTorture.Kv;
 using RaftTorture.Kv.Api;
-using RaftTorture.Raft;
 using RaftTorture.Simulation.Faults;
 using RaftTorture.Simulation.Invariants;
 using RaftTorture.Simulation.Nodes;

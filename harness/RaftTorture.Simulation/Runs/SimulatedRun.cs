@@ -1,7 +1,5 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 using RaftTorture.Replica.Storage;
 using RaftTorture.Simulation.Clients;
 using RaftTorture.Simulation.Faults;

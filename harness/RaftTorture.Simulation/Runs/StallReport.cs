@@ -1,4 +1,3 @@
-using RaftTorture.Raft;
 using RaftTorture.Simulation.Nodes;
 
 namespace RaftTorture.Simulation.Runs;

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using RaftTorture.Kv;
-using RaftTorture.Raft;
 using RaftTorture.Simulation.Clients;
 using RaftTorture.Simulation.Faults;
 using RaftTorture.Simulation.Networks;

@@ -1,5 +1,3 @@
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 using RaftTorture.Replica.Tracing;
 using RaftTorture.Simulation.Faults;
 using RaftTorture.Simulation.Networks;

@@ -1,6 +1,4 @@
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 using RaftTorture.Simulation.Runs;
 
 namespace RaftTorture.Simulation.Shrinking;

@@ -1,4 +1,3 @@
-using RaftTorture.Raft;
 using RaftTorture.Simulation.Faults;
 using RaftTorture.Simulation.Runs;
 

@@ -1,4 +1,3 @@
-using RaftTorture.Replica;
 using RaftTorture.Simulation.Clients;
 using RaftTorture.Simulation.Runs;
 

@@ -1,4 +1,3 @@
-using RaftTorture.Raft;
 using RaftTorture.Simulation.Runs;
 
 namespace RaftTorture.Simulation.Shrinking;

@@ -1,4 +1,3 @@
-using RaftTorture.Raft;
 using RaftTorture.Simulation.Invariants;
 
 namespace RaftTorture.Simulation.Traces;

@@ -1,5 +1,3 @@
-using RaftTorture.Raft;
-
 namespace RaftTorture.Simulation.Traces;
 
 /// <summary>Maps the names of nodes in traces to node ids. Small numbers keep their value; other names get a free one.</summary>

@@ -1,4 +1,3 @@
-using RaftTorture.Raft;
 using RaftTorture.Scenarios.Traces;
 
 namespace RaftTorture.Simulation.Traces;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using RaftTorture.Raft;
 using RaftTorture.Scenarios.Traces;
 using RaftTorture.Simulation.Invariants;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Kv.Api;
 
 /// <summary>Validates client requests. A field that the operation does not use is an error of the client.</summary>

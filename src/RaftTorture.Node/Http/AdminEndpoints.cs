@@ -1,13 +1,10 @@
 using System.Diagnostics;
-using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
 using RaftTorture.Kv.Api;
 using RaftTorture.Node.Options;
 using RaftTorture.Node.Security;
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 
 namespace RaftTorture.Node.Http;
 

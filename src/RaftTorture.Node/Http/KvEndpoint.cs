@@ -5,8 +5,6 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using RaftTorture.Kv;
 using RaftTorture.Kv.Api;
-using RaftTorture.Raft;
-using RaftTorture.Replica;
 
 namespace RaftTorture.Node.Http;
 

@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using RaftTorture.Kv.Api;
-using RaftTorture.Raft;
 using RaftTorture.Replica.Storage;
 
 namespace RaftTorture.Node.Http;

@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
-using System.Net;
 using RaftTorture.Node.Peers;
-using RaftTorture.Raft;
 
 namespace RaftTorture.Node.Options;
 

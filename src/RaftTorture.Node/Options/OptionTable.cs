@@ -1,4 +1,3 @@
-using RaftTorture.Raft;
 using static RaftTorture.Node.Options.OptionText;
 
 namespace RaftTorture.Node.Options;

@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Net;
-using RaftTorture.Raft;
 
 namespace RaftTorture.Node.Options;
 

@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace RaftTorture.Node.Options;
 
 /// <summary>Checks combinations of options.</summary>

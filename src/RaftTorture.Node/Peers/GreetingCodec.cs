@@ -1,9 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.Net;
 using System.Text;
 using RaftTorture.Node.Options;
-using RaftTorture.Raft;
 using RaftTorture.Replica.Storage;
 using RaftTorture.Replica.Wire;
 

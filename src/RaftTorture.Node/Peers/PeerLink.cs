@@ -1,9 +1,7 @@
 using System.Buffers;
-using System.Net;
 using System.Net.Sockets;
 using System.Threading.Channels;
 using RaftTorture.Node.Security;
-using RaftTorture.Raft;
 using RaftTorture.Replica.Wire;
 
 namespace RaftTorture.Node.Peers;

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
-using System.Net;
 using RaftTorture.Node.Options;
-using RaftTorture.Raft;
 
 namespace RaftTorture.Node.Peers;
 

@@ -1,5 +1,4 @@
 using System.Threading.Channels;
-using RaftTorture.Raft;
 
 namespace RaftTorture.Node.Peers;
 

@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-
 namespace RaftTorture.Replica.Storage;
 
 /// <summary>How far the log is known to be durable: the end of the last flushed batch. See <see cref="StorageFormat"/>.</summary>

@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-
 namespace RaftTorture.Replica.Storage;
 
 /// <summary>The encoding of a batch: records that become durable together or not at all. <see cref="BatchBuffer"/> writes them.</summary>

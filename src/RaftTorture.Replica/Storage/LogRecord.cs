@@ -1,4 +1,3 @@
-using RaftTorture.Raft;
 using RaftTorture.Replica.Wire;
 
 namespace RaftTorture.Replica.Storage;

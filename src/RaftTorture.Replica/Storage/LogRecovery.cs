@@ -1,5 +1,3 @@
-using RaftTorture.Raft;
-
 namespace RaftTorture.Replica.Storage;
 
 /// <summary>

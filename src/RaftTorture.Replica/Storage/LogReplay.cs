@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using RaftTorture.Raft;
 
 namespace RaftTorture.Replica.Storage;
 

@@ -1,5 +1,3 @@
-using RaftTorture.Raft;
-
 namespace RaftTorture.Replica.Storage;
 
 /// <summary>The write-ahead log of a node: term, vote and entries. <see cref="StorageFormat"/> describes its files.</summary>

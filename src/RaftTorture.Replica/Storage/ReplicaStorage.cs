@@ -1,5 +1,3 @@
-using RaftTorture.Raft;
-
 namespace RaftTorture.Replica.Storage;
 
 /// <summary>The data directory of a node: its log and its snapshots. <see cref="StorageFormat"/> describes the files.</summary>

@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-
 namespace RaftTorture.Replica.Storage;
 
 /// <summary>The header of a log segment. See <see cref="StorageFormat"/>.</summary>

@@ -1,6 +1,3 @@
-using System.Buffers.Binary;
-using RaftTorture.Raft;
-
 namespace RaftTorture.Replica.Storage;
 
 /// <summary>A snapshot that is being written block by block while the log goes on. See <see cref="StorageFormat"/>.</summary>

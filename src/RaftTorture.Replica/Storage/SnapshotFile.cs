@@ -1,6 +1,3 @@
-using System.Buffers.Binary;
-using RaftTorture.Raft;
-
 namespace RaftTorture.Replica.Storage;
 
 /// <summary>Reads a snapshot file and verifies every byte. See <see cref="StorageFormat"/>.</summary>

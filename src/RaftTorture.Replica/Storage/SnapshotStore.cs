@@ -1,5 +1,3 @@
-using RaftTorture.Raft;
-
 namespace RaftTorture.Replica.Storage;
 
 /// <summary>Stores the latest snapshot, the one being written, and the one being received. See <see cref="StorageFormat"/>.</summary>

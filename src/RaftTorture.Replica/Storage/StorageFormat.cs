@@ -1,5 +1,4 @@
 using System.Globalization;
-using RaftTorture.Raft;
 
 namespace RaftTorture.Replica.Storage;
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using RaftTorture.Raft;
 
 namespace RaftTorture.Replica.Tracing;
 

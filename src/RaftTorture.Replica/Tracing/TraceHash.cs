@@ -1,7 +1,3 @@
-using System.Buffers.Binary;
-using System.Collections.Immutable;
-using RaftTorture.Raft;
-
 namespace RaftTorture.Replica.Tracing;
 
 /// <summary>

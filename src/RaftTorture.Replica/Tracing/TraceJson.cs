@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Text.Json;
-using RaftTorture.Raft;
 
 namespace RaftTorture.Replica.Tracing;
 

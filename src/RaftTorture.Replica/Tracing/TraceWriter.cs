@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Diagnostics;
 using System.Text.Json;
-using RaftTorture.Raft;
 
 namespace RaftTorture.Replica.Tracing;
 

@@ -1,6 +1,4 @@
 using System.Buffers;
-using System.Buffers.Binary;
-using RaftTorture.Raft;
 
 namespace RaftTorture.Replica.Wire;
 

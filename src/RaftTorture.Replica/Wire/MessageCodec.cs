@@ -1,5 +1,4 @@
 using System.Buffers;
-using RaftTorture.Raft;
 
 namespace RaftTorture.Replica.Wire;
 

@@ -1,6 +1,3 @@
-using System.Buffers.Binary;
-using RaftTorture.Raft;
-
 namespace RaftTorture.Replica.Wire;
 
 /// <summary>Reads the fields that <see cref="WireWriter"/> wrote. It checks lengths and rejects invalid values.</summary>

@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Histories;
-
 namespace RaftTorture.Checking.Formats.Edn;
 
 /// <summary>Reads histories in EDN: consecutive maps, or a vector or list of maps.</summary>

@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Histories;
-
 namespace RaftTorture.Checking.Formats.Edn;
 
 /// <summary>Builds a history from operations in Jepsen's format, read from <c>history.edn</c> or from a log.</summary>

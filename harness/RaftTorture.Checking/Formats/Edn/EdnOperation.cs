@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Histories;
-
 namespace RaftTorture.Checking.Formats.Edn;
 
 /// <summary>The fields of one operation in Jepsen's format, before they are interpreted.</summary>

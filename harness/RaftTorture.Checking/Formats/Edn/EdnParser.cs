@@ -1,5 +1,4 @@
 using System.Buffers;
-using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Checking.Formats.Edn;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Checking.Formats.Edn;
 

@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Histories;
-
 namespace RaftTorture.Checking.Formats.Edn;
 
 /// <summary>The part of an EDN text that is in memory. It begins between two forms and may end anywhere.</summary>

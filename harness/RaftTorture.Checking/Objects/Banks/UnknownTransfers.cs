@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using RaftTorture.Checking.Core;
 
 namespace RaftTorture.Checking.Objects.Banks;
 

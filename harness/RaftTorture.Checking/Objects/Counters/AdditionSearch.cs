@@ -1,6 +1,4 @@
 using System.Runtime.InteropServices;
-using RaftTorture.Checking.Core;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Search;
 
 namespace RaftTorture.Checking.Objects.Counters;

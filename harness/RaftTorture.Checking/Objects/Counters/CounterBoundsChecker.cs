@@ -1,6 +1,4 @@
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Core;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Models;
 using RaftTorture.Checking.Search;
 using RaftTorture.Checking.Verdicts;

@@ -1,9 +1,6 @@
-using RaftTorture.Checking.Core;
 using RaftTorture.Checking.Explanations;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Objects.KeyValues;
 using RaftTorture.Checking.Objects.Registers;
-using RaftTorture.Checking.Results;
 using RaftTorture.Checking.Search;
 
 namespace RaftTorture.Checking.Models;

@@ -1,5 +1,4 @@
 using RaftTorture.Checking.Explanations;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Models;
 
 namespace RaftTorture.Checking.Objects.KeyValues;

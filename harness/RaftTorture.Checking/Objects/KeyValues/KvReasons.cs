@@ -1,7 +1,5 @@
 using RaftTorture.Checking.Explanations;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Models;
-using RaftTorture.Checking.Results;
 
 namespace RaftTorture.Checking.Objects.KeyValues;
 

@@ -1,6 +1,4 @@
-using RaftTorture.Checking.Core;
 using RaftTorture.Checking.Explanations;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Objects.Locks;
 using RaftTorture.Checking.Search;
 

@@ -1,5 +1,4 @@
 using RaftTorture.Checking.Explanations;
-using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Checking.Objects.Locks;
 

@@ -1,7 +1,4 @@
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Core;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Checking.Results;
 using RaftTorture.Checking.Verdicts;
 
 namespace RaftTorture.Checking.Objects.Queues;

@@ -1,6 +1,4 @@
 using RaftTorture.Checking.Explanations;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Checking.Results;
 
 namespace RaftTorture.Checking.Objects.Queues;
 

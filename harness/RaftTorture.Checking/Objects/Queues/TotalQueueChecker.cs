@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Core;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Models;
 using RaftTorture.Checking.Verdicts;
 

@@ -1,4 +1,3 @@
-using RaftTorture.Checking.Core;
 using RaftTorture.Checking.Search;
 
 namespace RaftTorture.Checking.Objects.Queues;

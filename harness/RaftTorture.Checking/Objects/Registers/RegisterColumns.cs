@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Core;
-
 namespace RaftTorture.Checking.Objects.Registers;
 
 /// <summary>A <see cref="RegisterHistory"/> as arrays with one element per operation, for the solvers.</summary>

@@ -1,5 +1,4 @@
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Core;
 using RaftTorture.Checking.Objects.Registers.Search;
 using RaftTorture.Checking.Objects.Registers.UniqueValues;
 using RaftTorture.Checking.Search;

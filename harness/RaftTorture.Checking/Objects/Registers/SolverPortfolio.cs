@@ -1,5 +1,4 @@
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Core;
 using RaftTorture.Checking.Objects.Registers.Search;
 
 namespace RaftTorture.Checking.Objects.Registers;

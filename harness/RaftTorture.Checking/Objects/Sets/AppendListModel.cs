@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Histories;
-
 namespace RaftTorture.Checking.Models;
 
 /// <summary>A list with the operations <c>append</c> (an element) and <c>read</c> (the whole list). Elements may repeat.</summary>

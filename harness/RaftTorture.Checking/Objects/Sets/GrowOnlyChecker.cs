@@ -1,8 +1,5 @@
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Core;
 using RaftTorture.Checking.Explanations;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Checking.Results;
 
 namespace RaftTorture.Checking.Objects.Sets;
 

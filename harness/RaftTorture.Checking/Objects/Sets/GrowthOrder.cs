@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Results;
-
 namespace RaftTorture.Checking.Objects.Sets;
 
 /// <summary>The order of elements that follows from the reads. This is the only difference between lists and sets.</summary>

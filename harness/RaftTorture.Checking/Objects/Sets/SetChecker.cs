@@ -1,4 +1,3 @@
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Objects.Sets;
 
 namespace RaftTorture.Checking.Checkers;

@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Histories;
-
 namespace RaftTorture.Checking.Objects.Streams;
 
 /// <summary>A poll of a log or a watch, whatever its outcome.</summary>

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Scenarios.Faults.Explicit;
 
 /// <summary>The faults recorded in a run. Any subset can be written as a scenario that refers to nodes by their roles.</summary>

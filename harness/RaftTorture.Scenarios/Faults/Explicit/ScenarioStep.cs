@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.RegularExpressions;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Faults.Explicit;
 

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Diagnostics;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Faults;
 

@@ -1,7 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Scenarios.Generators;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Scenarios.Faults;
 
 /// <summary>Generates damage to durable data.</summary>

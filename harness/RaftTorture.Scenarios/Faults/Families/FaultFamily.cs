@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using RaftTorture.Scenarios.Faults.Points;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Faults;
 

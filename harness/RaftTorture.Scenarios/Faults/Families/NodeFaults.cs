@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Scenarios.Faults;
 
 /// <summary>Generates the faults that need only nodes and a few numbers. There is none while every target has another fault.</summary>

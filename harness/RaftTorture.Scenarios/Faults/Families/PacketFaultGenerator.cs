@@ -1,7 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Scenarios.Generators;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Scenarios.Faults;
 
 /// <summary>Generates packet faults: the behaviours of <c>jepsen.net</c>, several at once.</summary>

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Scenarios.Faults.Points;
 
 /// <summary>Generates faults at crash points, such as just before an fsync.</summary>

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Scenarios.Faults.Paced;
 
 /// <summary>What a paced run has tested: the situations that it set up, and why it did not set up the others.</summary>

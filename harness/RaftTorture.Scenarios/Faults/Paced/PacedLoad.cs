@@ -1,8 +1,5 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Generators;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Scenarios.Faults.Paced;

@@ -1,4 +1,3 @@
-using RaftTorture.Scenarios.Generators;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Scenarios.Faults.Paced;

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using RaftTorture.Scenarios.Faults.Explicit;
 
 namespace RaftTorture.Scenarios.Faults.Paced;

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Scenarios.Faults.Paced;
 
 /// <content>The actions that make up situations. Each uses the faults that the run has, and waits for its effect.</content>

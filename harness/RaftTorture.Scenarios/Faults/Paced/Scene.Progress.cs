@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Scenarios.Faults.Paced;

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using RaftTorture.Scenarios.Generators;
 
 namespace RaftTorture.Scenarios.Faults.Paced;
 

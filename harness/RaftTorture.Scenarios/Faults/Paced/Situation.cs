@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Scenarios.Faults.Paced.LeaderNeed;
 using static RaftTorture.Scenarios.Faults.Paced.Urgency;
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using static RaftTorture.Scenarios.Faults.FaultKind;
 
 namespace RaftTorture.Scenarios.Faults.Paced;

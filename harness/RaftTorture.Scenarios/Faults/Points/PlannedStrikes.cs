@@ -1,7 +1,5 @@
 using RaftTorture.Scenarios.Faults.Explicit;
 using RaftTorture.Scenarios.Faults.Triggers;
-using RaftTorture.Scenarios.Generators;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Faults.Points;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Scenarios.Faults.Points;
 
 public sealed record PointCount(SystemCallPoint Point, int Count);

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Scenarios.Generators;
-
 namespace RaftTorture.Scenarios.Faults;
 
 /// <summary>

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Scenarios.Generators;
-
 namespace RaftTorture.Scenarios.Faults;
 
 /// <summary>Runs one group of faults after the other, and heals all faults between two groups.</summary>

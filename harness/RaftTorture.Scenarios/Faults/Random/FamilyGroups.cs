@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Scenarios.Faults;
 
 /// <summary>Divides the fault families of a plan into groups that are active one after the other (<c>--nemesis-stable-period</c>).</summary>

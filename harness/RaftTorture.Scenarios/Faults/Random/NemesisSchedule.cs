@@ -1,8 +1,5 @@
-using System.Collections.Immutable;
 using RaftTorture.Scenarios.Faults.Sequences;
 using RaftTorture.Scenarios.Faults.Triggers;
-using RaftTorture.Scenarios.Generators;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Faults;
 

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Scenarios.Faults.Sequences;
 
 /// <summary>All fault sequences. To add one, list its stages here.</summary>

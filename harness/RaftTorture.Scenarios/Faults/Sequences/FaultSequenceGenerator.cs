@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Diagnostics;
-using RaftTorture.Scenarios.Generators;
 
 namespace RaftTorture.Scenarios.Faults.Sequences;
 

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using RaftTorture.Scenarios.Faults.Points;
-using RaftTorture.Scenarios.Generators;
 
 namespace RaftTorture.Scenarios.Faults.Triggers;
 

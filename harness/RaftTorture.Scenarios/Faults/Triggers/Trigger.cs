@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using RaftTorture.Scenarios.Faults.Points;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Faults.Triggers;
 

@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Generators;
-
 namespace RaftTorture.Scenarios.Faults.Triggers;
 
 /// <summary>

@@ -1,7 +1,5 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Core;
 using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Generators;
 
 namespace RaftTorture.Scenarios.Workloads.Maelstrom;
 

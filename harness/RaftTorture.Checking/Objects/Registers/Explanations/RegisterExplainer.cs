@@ -1,9 +1,6 @@
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Core;
 using RaftTorture.Checking.Explanations;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Objects.Registers.Search;
-using RaftTorture.Checking.Results;
 
 namespace RaftTorture.Checking.Objects.Registers.Explanations;
 

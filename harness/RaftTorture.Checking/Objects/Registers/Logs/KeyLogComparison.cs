@@ -1,6 +1,4 @@
 using RaftTorture.Checking.Checkers.Logs;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Checking.Results;
 using RaftTorture.Checking.Search;
 
 namespace RaftTorture.Checking.Objects.Registers.Logs;

@@ -1,4 +1,3 @@
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Objects.Registers;
 using RaftTorture.Checking.Objects.Registers.Logs;
 using RaftTorture.Checking.Verdicts;

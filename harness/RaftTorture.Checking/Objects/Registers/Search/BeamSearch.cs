@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Core;
-
 namespace RaftTorture.Checking.Objects.Registers.Search;
 
 /// <summary>

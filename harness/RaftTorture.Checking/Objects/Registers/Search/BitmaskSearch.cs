@@ -1,5 +1,4 @@
 using System.Numerics;
-using RaftTorture.Checking.Core;
 
 namespace RaftTorture.Checking.Objects.Registers.Search;
 

@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Core;
-
 namespace RaftTorture.Checking.Objects.Registers.Search;
 
 /// <summary>Breadth-first search over all configurations that the history can be in. It can prove that there is no linearization.</summary>

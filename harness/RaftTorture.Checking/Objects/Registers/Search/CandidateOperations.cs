@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Core;
-
 namespace RaftTorture.Checking.Objects.Registers.Search;
 
 /// <summary>Finds the moves to try in a configuration when an operation returns, with the most promising last.</summary>

@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Histories;
-using RaftTorture.Checking.Results;
 using RaftTorture.Checking.Streaming;
 
 namespace RaftTorture.Checking.Objects.Registers.Streaming;

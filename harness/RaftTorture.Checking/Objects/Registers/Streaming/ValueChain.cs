@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Histories;
-
 namespace RaftTorture.Checking.Objects.Registers.Streaming;
 
 /// <summary>

@@ -1,0 +1,3 @@
+global using RaftTorture.Checking.Core;
+global using RaftTorture.Checking.Histories;
+global using RaftTorture.Checking.Results;

@@ -1,0 +1,2 @@
+global using RaftTorture.Raft;
+global using RaftTorture.Replica;

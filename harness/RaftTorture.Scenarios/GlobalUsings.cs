@@ -1,0 +1,4 @@
+global using System.Collections.Immutable;
+global using RaftTorture.Checking.Checkers;
+global using RaftTorture.Scenarios.Generators;
+global using RaftTorture.Scenarios.Plans;

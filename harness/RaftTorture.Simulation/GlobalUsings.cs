@@ -1,0 +1,3 @@
+global using System.Collections.Immutable;
+global using RaftTorture.Raft;
+global using RaftTorture.Replica;

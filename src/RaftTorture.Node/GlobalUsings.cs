@@ -1,0 +1,3 @@
+global using System.Net;
+global using RaftTorture.Raft;
+global using RaftTorture.Replica;
