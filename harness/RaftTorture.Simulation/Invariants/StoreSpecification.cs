@@ -5,7 +5,7 @@ using Data = System.Collections.Immutable.ImmutableDictionary<string, string>;
 
 namespace RaftTorture.Simulation.Invariants;
 
-/// <summary>What the store must answer to each command, as <c>docs/node/client.md</c> describes it.</summary>
+/// <summary>What the store must answer to each command, as <c>src/RaftTorture.Node/README.md</c> describes it.</summary>
 /// <remarks>
 /// It shares only the types of commands and results with the node, not even the limits, because an oracle with the node's code has the
 /// node's bugs. It also works in another way: a command returns new data, so nothing is rolled back, and a session expires
