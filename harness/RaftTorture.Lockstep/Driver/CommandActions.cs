@@ -19,22 +19,30 @@ internal static class CommandActions
         var successes = new List<(Member Asked, Member Node, long Ns)>();
         for (var attempt = 0; attempt < maxAttempts && !HasRepeated() && attempt - successes.Count < maxFailures; attempt++)
         {
-            var (leader, ns) = (c.Stabilize(), 0L);
-            var node = successes is not [var first, ..] ? c.FollowersOf(leader)[attempt % 2]
-                : first.Asked == leader ? first.Node
-                : first.Asked;
-            if (TryOnce(c, command, leader, node, Math.Max(MaxDelayNs, (long)(LongestTimeout * c.Profile.ElectionNs)), Tick))
+            var leader = c.Stabilize();
+            var node = NextNode(leader, attempt);
+            var limitNs = Math.Max(MaxDelayNs, (long)(LongestTimeout * c.Profile.ElectionNs));
+            var ns = 0L;
+            if (TryOnce(c, command, leader, node, limitNs, TickAndCount))
                 successes.Add((command == Commands.Snapshot ? node : leader, node, ns));
 
-            void Tick(Func<bool> until)
+            void TickAndCount(Func<bool> until)
             {
                 ns += c.Profile.TickNs;
-                c.Elapse(c.All, (double)c.Profile.TickNs / c.Profile.ElectionNs, until);
+                Tick(c, until);
             }
         }
 
         long? longestNs = HasRepeated() ? successes.Max(each => each.Ns) : null;
         c.Profiler.NoteCommand(command, longestNs);
+
+        // After the first success it uses the same node again, or transfers back to the first leader.
+        Member NextNode(Member leader, int attempt)
+        {
+            if (successes is not [var first, ..])
+                return c.FollowersOf(leader)[attempt % 2];
+            return first.Asked == leader ? first.Node : first.Asked;
+        }
 
         bool HasRepeated() =>
             successes.DistinctBy(each => (each.Asked, c.Abilities.ChecksSuccessor ? each.Node : null)).Count() < successes.Count;
@@ -51,23 +59,26 @@ internal static class CommandActions
         {
             var leader = c.Stabilize();
             var limitNs = (long)(c.Profile.ElectionsFor(Commands.Transfer) * c.Profile.ElectionNs);
-            return TryOnce(c, Commands.Transfer, leader, c.Others(leader)[attempt / 3 % 2], limitNs, Tick);
+            return TryOnce(c, Commands.Transfer, leader, c.Others(leader)[attempt / 3 % 2], limitNs, until => Tick(c, until));
         });
-
-        void Tick(Func<bool> until) => c.Elapse(c.All, (double)c.Profile.TickNs / c.Profile.ElectionNs, until);
     }
 
     /// <summary>Whether the named successor leads, or any other node if the system picks the successor itself.</summary>
     public static bool HasTransferred(Conductor c, Member leader, Member successor) =>
         successor.Leads || (!c.Abilities.ChecksSuccessor && c.Others(leader).Any(node => node.Leads));
 
-    /// <summary>Whether a node has taken the snapshot that a command requested. A large one may outlast the client's timeout.</summary>
+    /// <summary>
+    /// Returns whether a node has taken the snapshot that a command requested. Once the command has ended, each call asks the node for its
+    /// status until that shows the snapshot, because a large one may outlast the client's timeout.
+    /// </summary>
     /// <param name="before">The index of its snapshot before the command.</param>
-    public static bool HasSnapshot(Member node, Request? command, long? before)
+    public static bool PollSnapshot(Member node, Request? command, long? before)
     {
-        var (isOk, hasTimedOut) = (command is { IsOk: true }, command?.Completion is Completion.Unknown);
-        node.IsStatusStale |= (isOk || hasTimedOut) && node.LastStatus.Snapshot <= before;
-        return isOk ? !(node.Snapshot <= before) : hasTimedOut && node.Snapshot > before;
+        if (command is not ({ IsOk: true } or { Completion: Completion.Unknown }))
+            return false;
+        if (node.LastStatus.Snapshot <= before)
+            node.IsStatusStale = true;
+        return HasSnapshot(command, before, after: node.Snapshot);
     }
 
     /// <summary>Whether the snapshot command had no effect even without faults, and no node reports a snapshot.</summary>
@@ -94,6 +105,12 @@ internal static class CommandActions
 
         bool IsRefused() => request is { IsOpen: false, IsOk: false };
 
-        bool IsDone() => command == Commands.Snapshot ? HasSnapshot(node, request, before) : HasTransferred(c, leader, node);
+        bool IsDone() => command == Commands.Snapshot ? PollSnapshot(node, request, before) : HasTransferred(c, leader, node);
     }
+
+    /// <summary>The reported indexes decide. If the node reports none, only a successful command counts.</summary>
+    private static bool HasSnapshot(Request command, long? before, long? after) =>
+        before is null || after is null ? command.IsOk : after > before;
+
+    private static void Tick(Conductor c, Func<bool> until) => c.Elapse(c.All, (double)c.Profile.TickNs / c.Profile.ElectionNs, until);
 }

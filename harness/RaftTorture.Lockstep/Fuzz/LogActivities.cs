@@ -133,7 +133,7 @@ internal static class LogActivities
         run.Restart(node, PowerTail.Metadata);
 
         // The command may time out while the node goes on writing.
-        bool IsDone() => CommandActions.HasSnapshot(node, command, before) || (command is { IsOpen: false } && node.Snapshot > before);
+        bool IsDone() => CommandActions.PollSnapshot(node, command, before) || (command is { IsOpen: false } && node.Snapshot > before);
     }
 
     /// <summary>How many missed writes are known or guessed to make a node need a snapshot; 0 if the system sends no snapshots.</summary>
@@ -147,7 +147,7 @@ internal static class LogActivities
         var command = c.Abilities.CanSnapshot ? c.Clients.Operate(node, Commands.Snapshot, node) : null;
         c.Elapse(
             [node, .. peers], c.Profile.ElectionsFor(Commands.Snapshot),
-            () => command is { IsOpen: false, IsOk: false } || CommandActions.HasSnapshot(node, command, before));
+            () => command is { IsOpen: false, IsOk: false } || CommandActions.PollSnapshot(node, command, before));
         var isTaken = command is { IsOk: true } && !CommandActions.HasNoSnapshots(c);
         c.AddToTimeline(isTaken ? $"{node} takes a snapshot." : $"{node} has time to take a snapshot.");
         c.CompactByRestart(node, peers);
