@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
+using RaftTorture.Running;
 using RaftTorture.Running.Lockstep;
 
 namespace RaftTorture.Systems;
@@ -21,8 +22,7 @@ internal static class NodeConnector
     {
         var place = new Uri($"tcp://{authority}");
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        using var connectTimeout = CancellationTokenSource.CreateLinkedTokenSource(deadline);
-        connectTimeout.CancelAfter(ConnectTimeout);
+        using var connectTimeout = deadline.WithTimeout(ConnectTimeout);
         try
         {
             await socket.ConnectAsync(new DnsEndPoint(place.Host, place.Port), connectTimeout.Token);

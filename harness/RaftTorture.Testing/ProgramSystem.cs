@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using DotNet.Testcontainers.Builders;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
@@ -172,8 +173,7 @@ public sealed class ProgramSystem(params ImmutableArray<string> command) : ISyst
 
         async Task<NodeStatus?> ObserveAsync(NodeEndpoint node, IReadOnlyList<NodeEndpoint> all, CancellationToken cancellationToken)
         {
-            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            timeout.CancelAfter(StatusTimeout);
+            using var timeout = cancellationToken.WithTimeout(StatusTimeout);
             try
             {
                 var status = await AskStatusAsync(PlaceOf(node, all), timeout.Token).WaitAsync(timeout.Token);

@@ -6,6 +6,7 @@ using RaftTorture.Cli.Simulations.Plans;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Mutants;
+using RaftTorture.Running;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Simulation.Runs;
 using RaftTorture.Simulation.Shrinking;
@@ -47,8 +48,7 @@ internal sealed class SimulatedCases(int? jobs) : ICaseRunner
 
     public Task<ShrunkFailure?> ShrinkAsync(Finding bug, TimeSpan budget, Action<string> report, CancellationToken interrupt)
     {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
-        deadline.CancelAfter(budget > TimeSpan.Zero ? budget : TimeSpan.Zero);
+        using var deadline = interrupt.WithTimeout(budget > TimeSpan.Zero ? budget : TimeSpan.Zero);
         var (failure, timeIsUp) = (bug.Case, deadline.Token);
         var mutant = MutantCatalog.Find(failure.System);
         var run = Play(failure);

@@ -5,6 +5,7 @@ using RaftTorture.Cli.Simulations.Plans;
 using RaftTorture.Engine.Artifacts;
 using RaftTorture.Replica;
 using RaftTorture.Reporting.Replay;
+using RaftTorture.Running;
 using RaftTorture.Scenarios.Traces;
 using RaftTorture.Simulation.Runs;
 using RaftTorture.Simulation.Shrinking;
@@ -73,8 +74,7 @@ internal static class CauseCommand
 
     private static string WithoutCause(RunResult failing, RecordedRun recorded, bool isOutOfTime, CancellationToken interrupt)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
-        limit.CancelAfter(FaultlessLimit);
+        using var limit = interrupt.WithTimeout(FaultlessLimit);
         var advice = isOutOfTime && recorded.IsSeed ? ": shrink the run first, and give the plan file" : "";
         return $"{(isOutOfTime ? "no cause was found in time" : "no single event decides")}{advice}; {FindingCause.Faultless(failing, recorded.Hooks, ParallelFirst.Until(limit.Token))}";
     }
@@ -85,10 +85,8 @@ internal static class CauseCommand
     /// <returns>The run that was searched; its cause, or null if no single event is decisive; and whether the search timed out.</returns>
     internal static (RunResult Run, FindingCause? Cause, bool IsOutOfTime) Search(RunResult failing, ReplicaHooks hooks, bool isShrunk, Throttle progress, CancellationToken interrupt)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
-        using var shrinkLimit = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
-        limit.CancelAfter(Limit);
-        shrinkLimit.CancelAfter(ShrinkLimit);
+        using var limit = interrupt.WithTimeout(Limit);
+        using var shrinkLimit = interrupt.WithTimeout(ShrinkLimit);
         var run = isShrunk ? failing : Shrinker.Shrink(failing, hooks, ParallelFirst.Until(shrinkLimit.Token), smaller => progress.Tell(() => $"shrinking: {RunSize.Of(smaller)}"));
         var cause = FindingCause.Of(run, hooks, ParallelFirst.Until(limit.Token));
         return (run, cause, limit.IsCancellationRequested);

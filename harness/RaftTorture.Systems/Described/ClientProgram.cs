@@ -56,8 +56,7 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
 
     public async Task<TimeSpan> StartAsync(CancellationToken cancellationToken)
     {
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(StartTimeout);
+        using var timeout = cancellationToken.WithTimeout(StartTimeout);
         var start = Stopwatch.GetTimestamp();
         var (answer, _, _) = await AskAsync(ClientProgramProtocol.Request(ProbeOperations.Read), timeout.Token);
         return answer is null ? TimeSpan.Zero : Stopwatch.GetElapsedTime(start);

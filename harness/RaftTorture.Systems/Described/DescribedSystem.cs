@@ -540,8 +540,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         var client = request.GrpcClientFor(node, call.ExampleWords.ToImmutableDictionary().SetItems(WordsOf(node)));
         for (var start = Stopwatch.GetTimestamp(); ; await StepClock.DelayAsync(StepInterval, cancellation))
         {
-            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-            deadline.CancelAfter(ReadyPatience);
+            using var deadline = cancellation.WithTimeout(ReadyPatience);
             try
             {
                 await call.BindAsync(client, deadline.Token);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Workloads;
@@ -171,8 +172,7 @@ internal sealed class ExperimentCluster(
     {
         var (client, turn) = _programs[node];
         await turn.WaitAsync(cancellation);
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        deadline.CancelAfter(client is IClientProgram { HasAnswered: false } ? Target.Ready.Within : timeout);
+        using var deadline = cancellation.WithTimeout(client is IClientProgram { HasAnswered: false } ? Target.Ready.Within : timeout);
         var result = await client.InvokeAsync(operation, deadline.Token);
         turn.Release();
         cancellation.ThrowIfCancellationRequested();
@@ -184,8 +184,7 @@ internal sealed class ExperimentCluster(
     private async Task<HttpOutcome.Answered?> SendAsync(
         OperationForm form, NodeEndpoint node, IReadOnlyDictionary<string, string> words, TimeSpan timeout)
     {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        deadline.CancelAfter(timeout);
+        using var deadline = cancellation.WithTimeout(timeout);
         using var http = new SingleSendHttp();
         var outcome = await form.SendAsync(http, node, words, deadline.Token);
         cancellation.ThrowIfCancellationRequested();

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 using Google.Protobuf.Reflection;
+using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Lockstep;
 using RaftTorture.Scenarios.Masking;
@@ -73,8 +74,7 @@ internal sealed class SingleSendHttp : IDisposable
     {
         if (_hasConnected)
             throw new IOException("the connection ended, and requests are never sent twice");
-        using var connectTimeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        connectTimeout.CancelAfter(ConnectTimeout);
+        using var connectTimeout = cancellation.WithTimeout(ConnectTimeout);
         try
         {
             var connection = await MemoryConnection.ConnectAsync(context, connectTimeout.Token);
