@@ -27,12 +27,8 @@ public sealed class Interrupt : IDisposable
     public Interrupt(string answer = "Healing the cluster, then checking what was recorded.")
     {
         _answer = answer;
-        _signals =
-        [
-            PosixSignalRegistration.Create(PosixSignal.SIGINT, Handle),
-            PosixSignalRegistration.Create(PosixSignal.SIGTERM, Handle),
-            PosixSignalRegistration.Create(PosixSignal.SIGHUP, Handle),
-        ];
+        PosixSignal[] handled = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP];
+        _signals = Array.ConvertAll(handled, signal => PosixSignalRegistration.Create(signal, Handle));
         _lost = StandardOutput.Lost.Register(Cancel);
         NetnsReexec.AcceptSignals();
     }

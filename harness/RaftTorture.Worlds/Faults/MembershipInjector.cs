@@ -59,10 +59,10 @@ internal sealed class MembershipInjector(
     /// </summary>
     public async Task<FaultEffect> HasCaughtUpAsync(INode node, CancellationToken cancellation)
     {
-        var target = (await StatusAsync(cancellation)).HighestCommit;
+        var target = (await ClusterStatus.TakeAsync(nodes.Values, cancellation)).HighestCommit;
         for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < CatchUpTimeout && node.Process is { IsAlive: true };)
         {
-            var seen = await StatusAsync(cancellation);
+            var seen = await ClusterStatus.TakeAsync(nodes.Values, cancellation);
             var isVoter = seen.Majority(member => member.Voters.Contains(node.Id)) is not null;
             if (isVoter && seen.Of(node.Id) is { } itself && itself.Applied >= target && itself.Term >= seen.Leader!.Term)
                 return new FaultEffect(true, $"{node.Id} serves as a voter{ClusterStatus.DescribeProgress(itself, target)}");
@@ -101,6 +101,4 @@ internal sealed class MembershipInjector(
             membership.LearnOrder(addsBeforeStart: false);
         return grown;
     }
-
-    private Task<ClusterStatus> StatusAsync(CancellationToken cancellation) => ClusterStatus.TakeAsync(nodes.Values, cancellation);
 }

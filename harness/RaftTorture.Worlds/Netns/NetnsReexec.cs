@@ -43,14 +43,13 @@ public static class NetnsReexec
     public static string PidNamespace => string.Concat((new FileInfo("/proc/self/ns/pid").LinkTarget ?? "").Where(char.IsAsciiDigit));
 
     /// <summary>Restarts the program in new namespaces and exits with its exit code. Returns only if the process is already inside.</summary>
-    /// <param name="program">The name of the calling program. It must be safe to start it again with its own arguments, which is not true of a test
-    /// host.</param>
+    /// <remarks>Only raft-torture may call it, because a test host cannot safely be started again with its own arguments.</remarks>
     /// <exception cref="ClusterException">Namespaces are not available. The message says what is missing and how to install or enable it.</exception>
-    public static void Enter(string program = "raft-torture")
+    public static void Enter()
     {
         if (IsInside)
             return;
-        var command = OwnCommand(program).ToArray();
+        var command = OwnCommand();
         var (ability, arguments) = new NetnsAbility().Probe();
         if (!ability.Works)
             throw new ClusterException($"the netns world is not available: {ability.Words}; {ability.Remedy}");
@@ -85,11 +84,11 @@ public static class NetnsReexec
     private static string? NetworkName() => File.ResolveLinkTarget(OwnNetwork, returnFinalTarget: false)?.Name;
 
     /// <summary>The command that started this program: <c>dotnet</c> with its assembly, or its own executable.</summary>
-    private static IEnumerable<string> OwnCommand(string program)
+    private static string[] OwnCommand()
     {
         var assembly = Assembly.GetEntryAssembly();
-        if (assembly?.GetName().Name != program || Environment.ProcessPath is not { } path)
-            throw new ClusterException($"the netns world can only be entered by {program} itself: run it as a program of its own");
+        if (assembly?.GetName().Name != "raft-torture" || Environment.ProcessPath is not { } path)
+            throw new ClusterException("the netns world can only be entered by raft-torture itself: run it as a program of its own");
         var isHost = Path.GetFileNameWithoutExtension(path) == "dotnet";
         return [path, .. isHost ? [assembly.Location] : Array.Empty<string>(), .. Environment.GetCommandLineArgs().Skip(1)];
     }

@@ -17,9 +17,10 @@ internal sealed record PartitionObservation(
     public bool IsSeen => !Cut.Links.IsEmpty && IsOpen(Before) && IsOpen(Others) && Partition.Mode switch
     {
         CutMode.Blackhole => IsSilent(Cut),
-        CutMode.Reset => IsSilent(Cut) && Unanswered.Tries.Any(IsRefused) && !Unanswered.Tries.Any(IsConnected),
+        CutMode.Reset => IsSilent(Cut) && AnyTry(ConnectionOutcome.Refused) && !AnyTry(ConnectionOutcome.Connected),
         // Datagrams must still pass on these links. They are among Others, which IsOpen checks.
-        CutMode.Requests => Answered.IsAnsweredOnAll && !Unanswered.Tries.IsEmpty && Unanswered.Tries.All(IsSilentTry),
+        CutMode.Requests => Answered.IsAnsweredOnAll && !Unanswered.Tries.IsEmpty
+            && Unanswered.Tries.All(seen => seen.Outcome == ConnectionOutcome.Silent),
         _ => throw new UnreachableException(),
     };
 
@@ -42,9 +43,5 @@ internal sealed record PartitionObservation(
 
     private static bool IsSilent(ProbeReport report) => report.Links.All(link => link.Arrivals is { Received: 0, Corrupt: 0 });
 
-    private static bool IsRefused(ConnectionSeen seen) => seen.Outcome == ConnectionOutcome.Refused;
-
-    private static bool IsConnected(ConnectionSeen seen) => seen.Outcome == ConnectionOutcome.Connected;
-
-    private static bool IsSilentTry(ConnectionSeen seen) => seen.Outcome == ConnectionOutcome.Silent;
+    private bool AnyTry(ConnectionOutcome outcome) => Unanswered.Tries.Any(seen => seen.Outcome == outcome);
 }

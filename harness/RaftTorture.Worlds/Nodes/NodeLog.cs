@@ -13,7 +13,7 @@ namespace RaftTorture.Worlds.Nodes;
 /// Lines that cannot be written, for example because the disk is full, are dropped, and the loss is reported. The node continues, and its output must still be
 /// read.
 /// </remarks>
-internal sealed class NodeLog : IDisposable
+internal sealed class NodeLog(string path) : IDisposable
 {
     /// <summary>The prefix of the line that the harness adds when a process has exited.</summary>
     public const string EndOf = "-- process ";
@@ -47,33 +47,26 @@ internal sealed class NodeLog : IDisposable
     private readonly Lock _gate = new();
     private readonly Queue<string> _tail = [];
     private readonly Queue<string> _output = [];
-    private readonly string _path;
-    private readonly StreamWriter _file;
+    private readonly StreamWriter _file = Open(path);
 
     /// <summary>
     /// The file of timestamps, because not every node logs its own. Each entry has monotonic nanoseconds and a line number.
     /// </summary>
-    private readonly StreamWriter _times;
+    private readonly StreamWriter _times = Open(TimesOf(path));
 
     /// <summary>
     /// The file of excused lines, whose errors are not findings. Each entry has the first and last line number of a range.
     /// </summary>
-    private readonly Lazy<StreamWriter> _excused;
+    private readonly Lazy<StreamWriter> _excused = new(() => Open(ExcusedOf(path)));
 
     /// <summary>The file of lines from which secrets were omitted. Each entry has a line number and the line as it was.</summary>
-    private readonly Lazy<StreamWriter> _originals;
+    private readonly Lazy<StreamWriter> _originals = new(() => Open(OriginalsOf(path)));
     private (string? Line, int Rank, int UntilLine) _reason;
     private bool _hasEnded;
     private bool _isOutputComplete;
     private long _outputChars;
     private long _notedAt;
     private int _lines;
-
-    public NodeLog(string path)
-    {
-        (_path, _file, _times) = (path, Open(path), Open(TimesOf(path)));
-        (_excused, _originals) = (new(() => Open(ExcusedOf(path))), new(() => Open(OriginalsOf(path))));
-    }
 
     /// <summary>The machine's monotonic clock.</summary>
     public static long ClockNs => (long)(Stopwatch.GetTimestamp() * (1e9 / Stopwatch.Frequency));
@@ -119,7 +112,7 @@ internal sealed class NodeLog : IDisposable
                     ? [reason, "...", _tail.Last()]
                     : [.. _tail.TakeLast(2)];
                 return lines is [] ? "its log is empty"
-                    : $"{LoggedError.QuoteTail(lines.Select(LogPatterns.Quote))}; see {_path}";
+                    : $"{LoggedError.QuoteTail(lines.Select(LogPatterns.Quote))}; see {path}";
             }
         }
     }
