@@ -1,8 +1,6 @@
 using System.Text;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Markup;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli;
 

@@ -1,10 +1,8 @@
-using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using RaftTorture.Cli.Commands;
-using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Simulations;
 using RaftTorture.Linux.Agent;
 using RaftTorture.Running;

@@ -1,12 +1,9 @@
 using System.Net.Sockets;
 using System.Text.Json;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Linux;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Running.Clusters;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli;
 

@@ -1,5 +1,3 @@
-using System.CommandLine;
-
 namespace RaftTorture.Cli;
 
 /// <summary>An option with a value, and with what <c>--help</c> says about it.</summary>

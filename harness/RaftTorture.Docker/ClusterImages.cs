@@ -1,15 +1,9 @@
-using System.Net;
-using Docker.DotNet;
 using DotNet.Testcontainers.Builders;
 using DotNet.Testcontainers.Images;
 using RaftTorture.Docker.Compose;
 using RaftTorture.Docker.Disks;
 using RaftTorture.Docker.Images;
-using RaftTorture.Docker.Leftovers;
 using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
 using RaftTorture.Systems.Described;
 using RaftTorture.Systems.Reference;
 

@@ -1,7 +1,5 @@
 using System.Runtime.InteropServices;
-using Docker.DotNet;
 using Docker.DotNet.Handler.Abstractions;
-using Docker.DotNet.Models;
 using Docker.DotNet.NativeHttp;
 using Docker.DotNet.Unix;
 using DotNet.Testcontainers.Builders;

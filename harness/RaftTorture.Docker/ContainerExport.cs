@@ -1,13 +1,8 @@
 using System.Collections.Concurrent;
-using Docker.DotNet.Models;
 using RaftTorture.Docker.Compose;
-using RaftTorture.Docker.Leftovers;
 using RaftTorture.Docker.Nodes;
 using RaftTorture.Linux.Containers;
 using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
 using RaftTorture.Worlds.Netns;
 
 namespace RaftTorture.Docker;

@@ -1,18 +1,11 @@
 using System.Collections.Concurrent;
-using Docker.DotNet;
-using Docker.DotNet.Models;
 using RaftTorture.Docker.Disks;
-using RaftTorture.Docker.Leftovers;
 using RaftTorture.Docker.Nodes;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Clocks.Faketime;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Firewall;
 using RaftTorture.Linux.LinkProbes;
 using RaftTorture.Linux.Processes;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
 using RaftTorture.Worlds;
 using RaftTorture.Worlds.Nodes;
 

@@ -1,13 +1,8 @@
 using System.Collections.Concurrent;
-using Docker.DotNet.Models;
 using DotNet.Testcontainers.Containers;
-using RaftTorture.Docker.Leftovers;
 using RaftTorture.Docker.Networks;
 using RaftTorture.Docker.Nodes;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Clocks.Faketime;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Systems;
 using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Docker;

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using DotNet.Testcontainers.Builders;
 using RaftTorture.Docker.Disks;
 

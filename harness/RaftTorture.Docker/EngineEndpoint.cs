@@ -1,5 +1,3 @@
-using Docker.DotNet;
-
 namespace RaftTorture.Docker;
 
 /// <summary>Where the container engine listens, as the <c>docker</c> command finds it: <c>DOCKER_HOST</c>, else the current context, else the usual socket.</summary>

@@ -1,6 +1,4 @@
 using System.Text.Json;
-using Docker.DotNet;
-using Docker.DotNet.Models;
 
 namespace RaftTorture.Docker;
 

@@ -1,7 +1,4 @@
-using System.Net;
-using Docker.DotNet.Models;
 using RaftTorture.Linux.Containers;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Worlds.Netns;
 
 namespace RaftTorture.Docker;

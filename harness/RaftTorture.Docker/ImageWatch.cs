@@ -1,7 +1,4 @@
 using RaftTorture.Docker.Images;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
 
 namespace RaftTorture.Docker;
 

@@ -2,12 +2,8 @@ using DotNet.Testcontainers.Builders;
 using RaftTorture.Docker.Compose;
 using RaftTorture.Docker.Disks;
 using RaftTorture.Docker.Helper;
-using RaftTorture.Docker.Leftovers;
 using RaftTorture.Docker.Nodes;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
 using RaftTorture.Systems.Reference;
 using RaftTorture.Worlds;
 

@@ -1,5 +1,3 @@
-using RaftTorture.Linux.Cleanup;
-
 namespace RaftTorture.Linux;
 
 /// <summary>

@@ -1,8 +1,4 @@
-using System.Collections.Immutable;
 using System.Globalization;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Systems;
 

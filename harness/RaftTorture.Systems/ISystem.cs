@@ -1,9 +1,5 @@
-using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers.Logs;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults.Triggers;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Systems;
 

@@ -1,8 +1,5 @@
-using System.Collections.Immutable;
 using System.Security.Cryptography;
-using System.Text.RegularExpressions;
 using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
 
 namespace RaftTorture.Systems;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
 using RaftTorture.Systems.Described;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Systems;
 
 /// <summary>The target files, plans, campaigns, reproducers and schemas that come with the tool, in its folder <c>share</c>.</summary>

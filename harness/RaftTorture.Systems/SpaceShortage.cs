@@ -1,7 +1,3 @@
-using System.Text.RegularExpressions;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Workloads;
-
 namespace RaftTorture.Systems;
 
 /// <summary>

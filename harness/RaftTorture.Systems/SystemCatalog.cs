@@ -1,10 +1,6 @@
-using System.Collections.Immutable;
 using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems.Described;
 using RaftTorture.Systems.Etcd;
 using RaftTorture.Systems.Redis;

@@ -1,5 +1,4 @@
 using System.Reflection;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Systems;
 

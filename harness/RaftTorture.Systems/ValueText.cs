@@ -1,6 +1,3 @@
-using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Workloads;
-
 namespace RaftTorture.Systems;
 
 /// <summary>Converts values of a history to the text in the store, and back.</summary>

@@ -1,11 +1,6 @@
-using RaftTorture.Linux;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Systems;
 using RaftTorture.Worlds.Faults;
 using RaftTorture.Worlds.Network;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds;
 

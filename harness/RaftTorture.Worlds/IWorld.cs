@@ -1,13 +1,7 @@
-using System.Collections.Immutable;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Clocks.Faketime;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Memory;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Lockstep;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Systems;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds;
 

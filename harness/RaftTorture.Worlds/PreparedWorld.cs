@@ -1,8 +1,3 @@
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
-
 namespace RaftTorture.Worlds;
 
 /// <summary>A world that is ready for a plan: it declares the faults that work on this machine, and creates the cluster.</summary>

@@ -1,12 +1,6 @@
-using System.Diagnostics;
 using RaftTorture.Checking.Histories;
-using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Workloads;
-using RaftTorture.Systems;
 using RaftTorture.Worlds.Faults;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds;
 

@@ -1,12 +1,7 @@
-using System.Collections.Immutable;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Clocks.Faketime;
 using RaftTorture.Linux.Disks;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Points;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
-using RaftTorture.Systems;
 
 namespace RaftTorture.Worlds;
 

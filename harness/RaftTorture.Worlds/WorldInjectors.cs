@@ -1,15 +1,9 @@
-using System.Collections.Immutable;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Clocks;
 using RaftTorture.Linux.Clocks.Faketime;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Firewall;
 using RaftTorture.Linux.Memory;
 using RaftTorture.Linux.Packets;
-using RaftTorture.Linux.Processes;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
 using RaftTorture.Systems.Reference;
 using RaftTorture.Worlds.Faults;
 

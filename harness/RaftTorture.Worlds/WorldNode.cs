@@ -1,14 +1,8 @@
 using RaftTorture.Kv.Api;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Disks;
-using RaftTorture.Linux.Processes;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
 using RaftTorture.Running.Lockstep;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Systems;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds;
 

@@ -1,7 +1,6 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Cli.Commands;
 using RaftTorture.Mutants;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems.Reference;
 
 namespace RaftTorture.Cli.Campaigns;

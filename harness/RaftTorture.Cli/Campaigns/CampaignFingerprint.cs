@@ -4,7 +4,6 @@ using RaftTorture.Docker;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Methods;
 using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 
 namespace RaftTorture.Cli.Campaigns;

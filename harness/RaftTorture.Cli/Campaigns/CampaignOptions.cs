@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Security.Cryptography;
 using RaftTorture.Campaigns;
 using RaftTorture.Cli.Commands;
@@ -11,7 +10,6 @@ using RaftTorture.Raft;
 using RaftTorture.Replica;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Running;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Simulation.Runs;
 
 namespace RaftTorture.Cli.Campaigns;

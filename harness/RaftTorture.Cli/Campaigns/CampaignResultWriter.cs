@@ -1,6 +1,4 @@
-using System.CommandLine;
 using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Progress;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Reporting.Campaigns;

@@ -7,7 +7,6 @@ using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Mutants;
 using RaftTorture.Running;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Simulation.Runs;
 using RaftTorture.Simulation.Shrinking;
 using Finding = RaftTorture.Campaigns.Finding;

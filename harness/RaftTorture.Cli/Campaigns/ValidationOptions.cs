@@ -1,8 +1,6 @@
-using System.CommandLine;
 using System.Diagnostics;
 using RaftTorture.Campaigns;
 using RaftTorture.Cli.Commands;
-using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Progress;
 using RaftTorture.Docker;
 using RaftTorture.Engine.Campaigns;
@@ -10,8 +8,6 @@ using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Methods;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Running;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 using RaftTorture.Worlds.Lockstep;
 

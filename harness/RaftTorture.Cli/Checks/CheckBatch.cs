@@ -1,13 +1,10 @@
 using System.Text.Json;
 using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Terminal;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 using Spectre.Console;
 
 namespace RaftTorture.Cli.Checks;

@@ -1,8 +1,6 @@
 using System.Text;
 using RaftTorture.Checking.Formats;
 using RaftTorture.Checking.Histories;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Checks;
 

@@ -1,10 +1,7 @@
 using System.Text;
 using System.Text.Json;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Formats;
 using RaftTorture.Checking.Histories;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Checks;
 

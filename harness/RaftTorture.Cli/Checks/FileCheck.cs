@@ -1,12 +1,9 @@
 using System.Diagnostics;
 using System.Text;
 using RaftTorture.Checking;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Formats;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Checks;
 

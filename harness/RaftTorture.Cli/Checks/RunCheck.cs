@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Engine.Sweeps;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Checks;
 

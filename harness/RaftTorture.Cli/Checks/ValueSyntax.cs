@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Checks;
 

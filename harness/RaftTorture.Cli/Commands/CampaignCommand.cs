@@ -1,11 +1,8 @@
-using System.CommandLine;
 using RaftTorture.Campaigns;
 using RaftTorture.Cli.Campaigns;
-using RaftTorture.Cli.Help;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Running;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 
 namespace RaftTorture.Cli.Commands;

@@ -1,14 +1,10 @@
-using System.CommandLine;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Formats;
 using RaftTorture.Checking.Models;
 using RaftTorture.Checking.Transactions;
 using RaftTorture.Cli.Checks;
-using RaftTorture.Cli.Help;
 using RaftTorture.Engine.Artifacts;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Cli.Commands;

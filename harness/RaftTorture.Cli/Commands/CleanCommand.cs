@@ -1,6 +1,4 @@
-using System.CommandLine;
 using RaftTorture.Cli.Doctor;
-using RaftTorture.Cli.Help;
 using RaftTorture.Docker.Images;
 using RaftTorture.Worlds.Ssh;
 

@@ -1,6 +1,4 @@
-using System.CommandLine;
 using RaftTorture.Mutants;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Commands;
 

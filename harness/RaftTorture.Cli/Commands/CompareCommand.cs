@@ -1,9 +1,5 @@
-using System.CommandLine;
-using RaftTorture.Cli.Help;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Terminal;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 using Spectre.Console;
 
 namespace RaftTorture.Cli.Commands;

@@ -1,6 +1,3 @@
-using System.CommandLine;
-using RaftTorture.Cli.Help;
-
 namespace RaftTorture.Cli.Commands;
 
 /// <summary><c>raft-torture completion</c>: prints a script that lets a shell complete commands and options.</summary>

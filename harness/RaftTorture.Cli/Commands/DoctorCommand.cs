@@ -1,7 +1,4 @@
-using System.CommandLine;
 using RaftTorture.Cli.Doctor;
-using RaftTorture.Cli.Help;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Commands;
 

@@ -1,6 +1,4 @@
-using System.CommandLine;
 using System.Diagnostics;
-using RaftTorture.Cli.Help;
 using RaftTorture.Mutants;
 using RaftTorture.Simulation.ModelChecking;
 

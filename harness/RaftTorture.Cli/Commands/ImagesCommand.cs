@@ -1,5 +1,3 @@
-using System.CommandLine;
-using RaftTorture.Cli.Help;
 using RaftTorture.Docker.Images;
 using RaftTorture.Systems.Reference;
 

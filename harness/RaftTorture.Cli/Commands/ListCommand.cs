@@ -1,8 +1,5 @@
-using System.CommandLine;
-using RaftTorture.Cli.Help;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Stores;
-using RaftTorture.Running.Files;
 
 namespace RaftTorture.Cli.Commands;
 

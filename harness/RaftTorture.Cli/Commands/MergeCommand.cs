@@ -1,10 +1,7 @@
-using System.CommandLine;
 using RaftTorture.Cli.Campaigns;
-using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Progress;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Reporting.Campaigns;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Commands;
 

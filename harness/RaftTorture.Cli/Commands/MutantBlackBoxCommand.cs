@@ -1,18 +1,13 @@
-using System.CommandLine;
 using System.Diagnostics;
 using System.Text.Json;
 using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Simulations;
 using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Mutants;
 using RaftTorture.Replica;
 using RaftTorture.Reporting.Violations;
-using RaftTorture.Running.Files;
 using RaftTorture.Running.TestData;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Simulation.BlackBox;
 using RaftTorture.Systems.Reference;
 

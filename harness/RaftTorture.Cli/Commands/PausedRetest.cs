@@ -1,11 +1,8 @@
-using System.CommandLine;
 using RaftTorture.Cli.Campaigns;
 using RaftTorture.Cli.Progress;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Markup;
-using RaftTorture.Running.Files;
 using RaftTorture.Running.Lockstep;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems.Reference;
 using RaftTorture.Worlds.Netns;
 

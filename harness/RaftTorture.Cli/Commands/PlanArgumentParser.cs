@@ -1,10 +1,6 @@
 using System.Collections.Immutable;
-using System.CommandLine;
 using System.CommandLine.Parsing;
-using RaftTorture.Cli.Help;
 using RaftTorture.Running;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Scenarios.Workloads.Maelstrom;
 using RaftTorture.Systems;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.CommandLine;
 using System.Globalization;
 using RaftTorture.Checking.Transactions;
 using RaftTorture.Lockstep;
@@ -7,7 +6,6 @@ using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Points;
 using RaftTorture.Scenarios.Faults.Triggers;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Scenarios.Workloads.Maelstrom;
 using RaftTorture.Systems;

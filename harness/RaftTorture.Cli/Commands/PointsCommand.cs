@@ -1,9 +1,6 @@
 using System.Collections.Immutable;
-using System.CommandLine;
-using RaftTorture.Cli.Help;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Points;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 using RaftTorture.Systems.Reference;
 

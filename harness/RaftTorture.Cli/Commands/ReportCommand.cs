@@ -1,10 +1,7 @@
-using System.CommandLine;
-using RaftTorture.Cli.Help;
 using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Incidents;
-using RaftTorture.Running.Files;
 
 namespace RaftTorture.Cli.Commands;
 

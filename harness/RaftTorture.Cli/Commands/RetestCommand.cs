@@ -1,12 +1,8 @@
-using System.CommandLine;
 using RaftTorture.Campaigns;
 using RaftTorture.Cli.Campaigns;
-using RaftTorture.Cli.Help;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Markup;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Commands;
 

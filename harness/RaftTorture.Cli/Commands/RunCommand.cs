@@ -1,12 +1,7 @@
 using System.Collections.Concurrent;
-using System.CommandLine;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Progress;
 using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Jobs;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems.Reference;
 using Spectre.Console;
 

@@ -1,5 +1,3 @@
-using System.CommandLine;
-using RaftTorture.Cli.Help;
 using RaftTorture.Systems;
 
 namespace RaftTorture.Cli.Commands;

@@ -1,8 +1,5 @@
-using System.CommandLine;
 using Microsoft.AspNetCore.Connections;
-using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Serving;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Commands;
 

@@ -1,6 +1,3 @@
-using System.CommandLine;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Simulations;
 using RaftTorture.Cli.Simulations.Plans;
 using RaftTorture.Engine.Artifacts;
@@ -8,8 +5,6 @@ using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Shrinking;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Simulation.Runs;
 using RaftTorture.Simulation.Shrinking;
 

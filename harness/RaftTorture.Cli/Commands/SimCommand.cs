@@ -1,5 +1,3 @@
-using System.CommandLine;
-using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Simulations;
 using RaftTorture.Cli.Simulations.Plans;
 using RaftTorture.Engine.Artifacts;

@@ -1,9 +1,6 @@
-using System.CommandLine;
 using System.Globalization;
-using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Simulations.Plans;
 using RaftTorture.Mutants;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Simulation.Points;
 using RaftTorture.Simulation.Runs;
 

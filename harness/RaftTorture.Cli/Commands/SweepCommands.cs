@@ -1,8 +1,5 @@
-using System.CommandLine;
-using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Progress;
 using RaftTorture.Lockstep.Fuzz;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 using RaftTorture.Systems.Reference;
 

@@ -1,16 +1,11 @@
-using System.CommandLine;
 using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Campaigns;
-using RaftTorture.Cli.Help;
 using RaftTorture.Docker.Compose;
 using RaftTorture.Engine.Methods;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 
 namespace RaftTorture.Cli.Commands;

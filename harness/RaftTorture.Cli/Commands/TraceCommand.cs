@@ -1,6 +1,3 @@
-using System.CommandLine;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Cli.Help;
 using RaftTorture.Engine.Verdicts;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;

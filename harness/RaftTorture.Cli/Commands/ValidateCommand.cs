@@ -1,12 +1,7 @@
-using System.CommandLine;
 using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Campaigns;
-using RaftTorture.Cli.Help;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Methods;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Commands;
 

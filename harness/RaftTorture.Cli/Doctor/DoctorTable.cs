@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using RaftTorture.Linux;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 using Spectre.Console;
 
 namespace RaftTorture.Cli.Doctor;

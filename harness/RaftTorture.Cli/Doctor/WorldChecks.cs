@@ -11,7 +11,6 @@ using RaftTorture.Linux.Agent;
 using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems.Reference;
 using RaftTorture.Worlds;
 using RaftTorture.Worlds.Local;

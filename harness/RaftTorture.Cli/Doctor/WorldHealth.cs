@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using RaftTorture.Linux;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Doctor;
 

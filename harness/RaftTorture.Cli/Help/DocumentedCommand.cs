@@ -1,4 +1,3 @@
-using System.CommandLine;
 using RaftTorture.Cli.Commands;
 
 namespace RaftTorture.Cli.Help;

@@ -1,5 +1,3 @@
-using System.CommandLine;
-
 namespace RaftTorture.Cli.Help;
 
 /// <summary>Prints what <c>--help</c> shows: usage, description, examples, and two columns of names and meanings.</summary>

@@ -1,6 +1,3 @@
-using System.CommandLine;
-using RaftTorture.Running.Files;
-
 namespace RaftTorture.Cli.Help;
 
 /// <summary>Handles imperfect command lines: repeated options, empty values and misspelt names.</summary>

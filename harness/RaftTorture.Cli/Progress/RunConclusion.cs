@@ -1,4 +1,3 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Sweeps;
@@ -6,8 +5,6 @@ using RaftTorture.Linux.Clocks;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Terminal;
 using RaftTorture.Running;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 using Spectre.Console;
 
 namespace RaftTorture.Cli.Progress;

@@ -5,7 +5,6 @@ using RaftTorture.Reporting.Charts;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Progress;
 

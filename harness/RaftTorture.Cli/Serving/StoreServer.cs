@@ -9,8 +9,6 @@ using RaftTorture.Campaigns;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Stores;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Serving;
 

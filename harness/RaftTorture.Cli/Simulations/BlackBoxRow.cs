@@ -1,10 +1,8 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Streaming;
 using RaftTorture.Lockstep;
 using RaftTorture.Mutants;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Cli.Simulations;

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Mutants;
 using RaftTorture.Running;
 using RaftTorture.Simulation.Guided;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Replica;
 using RaftTorture.Simulation.Runs;
 

@@ -1,8 +1,5 @@
-using System.Collections.Immutable;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Programs;
-using RaftTorture.Running.Clusters;
 
 namespace RaftTorture.Docker.Compose;
 

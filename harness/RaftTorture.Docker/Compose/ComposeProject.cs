@@ -1,11 +1,5 @@
-using System.Collections.Immutable;
-using System.Net;
 using System.Net.Sockets;
-using RaftTorture.Docker.Leftovers;
 using RaftTorture.Docker.Nodes;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
 using RaftTorture.Systems.Described;
 using RaftTorture.Worlds.Netns;
 using YamlDotNet.RepresentationModel;

@@ -1,6 +1,4 @@
 using System.Text.Json;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Systems;
 using RaftTorture.Systems.Described;
 
 namespace RaftTorture.Docker.Compose;

@@ -1,12 +1,5 @@
-using System.Collections.Immutable;
-using System.Net;
-using Docker.DotNet.Models;
-using RaftTorture.Docker.Leftovers;
 using RaftTorture.Docker.Networks;
-using RaftTorture.Linux;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Masking;
-using RaftTorture.Systems;
 using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Docker.Compose;

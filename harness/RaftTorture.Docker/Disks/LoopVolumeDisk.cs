@@ -1,6 +1,5 @@
 using DotNet.Testcontainers.Builders;
 using RaftTorture.Docker.Nodes;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Disks;
 
 namespace RaftTorture.Docker.Disks;

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using DotNet.Testcontainers.Builders;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Worlds;
 

@@ -1,5 +1,4 @@
 using System.Text;
-using Docker.DotNet;
 
 namespace RaftTorture.Docker.Helper;
 

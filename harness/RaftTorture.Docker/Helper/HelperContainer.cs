@@ -1,13 +1,7 @@
-using Docker.DotNet;
-using Docker.DotNet.Models;
 using DotNet.Testcontainers.Builders;
 using RaftTorture.Docker.Images;
-using RaftTorture.Docker.Leftovers;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Agent;
 using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Worlds.Files;
 
 namespace RaftTorture.Docker.Helper;
 

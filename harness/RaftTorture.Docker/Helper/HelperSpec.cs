@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
-using Docker.DotNet.Models;
 using RaftTorture.Linux.Memory;
-using RaftTorture.Worlds.Files;
 
 namespace RaftTorture.Docker.Helper;
 

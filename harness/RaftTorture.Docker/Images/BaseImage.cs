@@ -1,8 +1,4 @@
-using System.Collections.Immutable;
-using Docker.DotNet.Models;
 using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Worlds.Files;
 
 namespace RaftTorture.Docker.Images;
 

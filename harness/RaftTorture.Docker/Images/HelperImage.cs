@@ -1,7 +1,3 @@
-using RaftTorture.Running.Clusters;
-using RaftTorture.Systems;
-using RaftTorture.Worlds.Files;
-
 namespace RaftTorture.Docker.Images;
 
 /// <summary>The image of the helper container: the tools that inject faults, and this harness as the agent.</summary>

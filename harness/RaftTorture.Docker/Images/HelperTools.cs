@@ -1,7 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Worlds.Files;
-
 namespace RaftTorture.Docker.Images;
 
 /// <summary>The programs that inject faults, copied from this machine into the helper's image.</summary>

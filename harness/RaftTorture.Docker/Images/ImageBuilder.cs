@@ -1,8 +1,3 @@
-using System.Collections.Immutable;
-using Docker.DotNet;
-using Docker.DotNet.Models;
-using RaftTorture.Worlds.Files;
-
 namespace RaftTorture.Docker.Images;
 
 /// <summary>Builds the harness's images. The tag is a hash of the content, so an image is built only if its content changed.</summary>

@@ -1,6 +1,3 @@
-using RaftTorture.Running.Clusters;
-using RaftTorture.Worlds.Files;
-
 namespace RaftTorture.Docker.Images;
 
 /// <summary>Builds the images of the docker world in advance, for <c>raft-torture images</c>.</summary>

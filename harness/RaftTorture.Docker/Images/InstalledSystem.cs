@@ -1,9 +1,5 @@
-using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Systems;
-using RaftTorture.Worlds.Files;
 
 namespace RaftTorture.Docker.Images;
 

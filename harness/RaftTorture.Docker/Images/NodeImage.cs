@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
 using System.Reflection;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Worlds.Files;
 
 namespace RaftTorture.Docker.Images;
 

@@ -1,8 +1,3 @@
-using System.Net;
-using Docker.DotNet;
-using Docker.DotNet.Models;
-using RaftTorture.Docker.Leftovers;
-
 namespace RaftTorture.Docker.Images;
 
 /// <summary>Removes images that <see cref="ImageBuilder"/> built and has since replaced with newer ones.</summary>

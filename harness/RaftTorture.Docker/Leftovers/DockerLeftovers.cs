@@ -1,5 +1,3 @@
-using Docker.DotNet.Models;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Disks;
 

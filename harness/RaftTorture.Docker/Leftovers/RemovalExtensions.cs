@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Net;
-using Docker.DotNet;
 
 namespace RaftTorture.Docker.Leftovers;
 

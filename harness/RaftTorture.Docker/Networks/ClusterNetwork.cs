@@ -1,14 +1,7 @@
-using System.Collections.Immutable;
-using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
-using Docker.DotNet;
-using Docker.DotNet.Models;
 using DotNet.Testcontainers.Builders;
-using RaftTorture.Docker.Leftovers;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Sysctls;
-using RaftTorture.Running.Clusters;
 
 namespace RaftTorture.Docker.Networks;
 

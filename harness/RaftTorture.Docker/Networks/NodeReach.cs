@@ -1,9 +1,5 @@
-using System.Collections.Immutable;
-using System.Net;
 using System.Net.Sockets;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Ports;
-using RaftTorture.Systems;
 
 namespace RaftTorture.Docker.Networks;
 

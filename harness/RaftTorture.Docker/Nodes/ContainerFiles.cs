@@ -1,11 +1,8 @@
 using System.Formats.Tar;
 using System.Globalization;
 using System.Text;
-using Docker.DotNet;
-using Docker.DotNet.Models;
 using RaftTorture.Docker.Disks;
 using RaftTorture.Linux.Disks;
-using RaftTorture.Running.Clusters;
 
 namespace RaftTorture.Docker.Nodes;
 

@@ -1,11 +1,7 @@
 using System.Diagnostics;
-using Docker.DotNet;
-using Docker.DotNet.Models;
 using RaftTorture.Docker.Disks;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Docker.Nodes;

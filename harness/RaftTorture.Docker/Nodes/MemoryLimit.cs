@@ -1,9 +1,3 @@
-using System.Net;
-using Docker.DotNet;
-using Docker.DotNet.Models;
-using RaftTorture.Linux;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Docker.Nodes;
 
 /// <summary>The memory limit of a running container, including swap. Testcontainers cannot change limits.</summary>

@@ -1,12 +1,8 @@
-using System.Collections.Immutable;
-using Docker.DotNet.Models;
 using DotNet.Testcontainers.Builders;
 using DotNet.Testcontainers.Containers;
 using DotNet.Testcontainers.Images;
-using RaftTorture.Docker.Leftovers;
 using RaftTorture.Docker.Networks;
 using RaftTorture.Linux.Clocks.Faketime;
-using RaftTorture.Systems;
 
 namespace RaftTorture.Docker.Nodes;
 

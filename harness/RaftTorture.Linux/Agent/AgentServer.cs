@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
-using RaftTorture.Linux.Cleanup;
 
 namespace RaftTorture.Linux.Agent;
 

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Globalization;
-using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Namespaces;
 using RaftTorture.Linux.Programs;
 

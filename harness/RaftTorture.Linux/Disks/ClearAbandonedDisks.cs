@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Processes;
 
 namespace RaftTorture.Linux.Disks;

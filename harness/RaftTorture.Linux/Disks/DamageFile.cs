@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
-using RaftTorture.Linux.Cleanup;
 using RaftTorture.Scenarios;
 using RaftTorture.Scenarios.Faults;
 

@@ -1,5 +1,3 @@
-using RaftTorture.Linux.Cleanup;
-
 namespace RaftTorture.Linux.Disks;
 
 /// <summary>The cleanup that disks still need: attached devices, mounts, and faults in force.</summary>

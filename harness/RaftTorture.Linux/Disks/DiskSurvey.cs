@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using System.Text;
 using System.Text.RegularExpressions;
 using Microsoft.Win32.SafeHandles;
-using RaftTorture.Linux.Cleanup;
 using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Linux.Disks;

@@ -1,5 +1,4 @@
 using System.IO.Enumeration;
-using RaftTorture.Linux.Cleanup;
 
 namespace RaftTorture.Linux.Disks;
 

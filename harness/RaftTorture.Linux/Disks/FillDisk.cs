@@ -1,5 +1,4 @@
 using Microsoft.Win32.SafeHandles;
-using RaftTorture.Linux.Cleanup;
 
 namespace RaftTorture.Linux.Disks;
 

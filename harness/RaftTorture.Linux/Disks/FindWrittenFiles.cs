@@ -1,4 +1,3 @@
-using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Clocks;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Scenarios.Faults;

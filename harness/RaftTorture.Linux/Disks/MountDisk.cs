@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using RaftTorture.Linux.Cleanup;
 using RaftTorture.Running;
 
 namespace RaftTorture.Linux.Disks;

@@ -1,5 +1,3 @@
-using RaftTorture.Linux.Cleanup;
-
 namespace RaftTorture.Linux.Disks;
 
 /// <summary>Tests whether a machine supports power cuts of disks, by creating a disk and cutting its power.</summary>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Programs;
 
 namespace RaftTorture.Linux.Disks;

@@ -1,5 +1,3 @@
-using RaftTorture.Linux.Cleanup;
-
 namespace RaftTorture.Linux.Disks;
 
 /// <summary>Shuts a file system down as a power cut does: what was not fsynced is lost.</summary>

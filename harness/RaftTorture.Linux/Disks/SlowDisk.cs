@@ -1,5 +1,3 @@
-using RaftTorture.Linux.Cleanup;
-
 namespace RaftTorture.Linux.Disks;
 
 /// <summary>Delays writes to a file system: it is frozen for a time, works briefly, and is frozen again.</summary>

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using RaftTorture.Linux.Cleanup;
 
 namespace RaftTorture.Linux.Disks;
 

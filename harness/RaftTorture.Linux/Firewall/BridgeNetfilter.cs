@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Programs;
 
 namespace RaftTorture.Linux.Firewall;

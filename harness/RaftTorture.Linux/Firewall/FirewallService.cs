@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace RaftTorture.Linux.Firewall;
 
 /// <summary>The firewall of this run on this machine. Created on first use. It disappears on disposal or when its process dies.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Linux.Firewall;
 
 /// <summary>The commands for <c>nft</c>. Each line is a transaction, so it applies to all packets from the same moment on.</summary>

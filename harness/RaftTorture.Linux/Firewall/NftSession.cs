@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using RaftTorture.Linux.Programs;
 
 namespace RaftTorture.Linux.Firewall;

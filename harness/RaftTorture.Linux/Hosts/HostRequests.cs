@@ -1,9 +1,7 @@
-using System.Collections.Immutable;
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Net;
 using System.Net.Sockets;
-using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Firewall;
 using RaftTorture.Linux.Packets;

@@ -1,8 +1,5 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
-using System.Diagnostics;
 using System.Threading.Channels;
-using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Linux.Programs;
 using RaftTorture.Running.Files;

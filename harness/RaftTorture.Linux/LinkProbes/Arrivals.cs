@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using System.Diagnostics;
 using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Linux.LinkProbes;

@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
-using RaftTorture.Linux.Cleanup;
 using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Linux.LinkProbes;

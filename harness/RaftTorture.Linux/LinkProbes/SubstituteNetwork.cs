@@ -1,8 +1,6 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
-using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Namespaces;
 using RaftTorture.Linux.Programs;
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Microsoft.Win32.SafeHandles;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Processes;

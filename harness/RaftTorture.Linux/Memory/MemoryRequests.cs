@@ -1,4 +1,3 @@
-using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Processes;
 
 namespace RaftTorture.Linux.Memory;

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using System.Diagnostics;
-using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Firewall;
 using RaftTorture.Linux.Programs;
 using RaftTorture.Scenarios;

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Collections.Immutable;
 using RaftTorture.Scenarios.Faults.Points;
 
 namespace RaftTorture.Linux.Points;

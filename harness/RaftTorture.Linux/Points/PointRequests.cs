@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Linux.Cleanup;
 using RaftTorture.Scenarios.Faults.Points;
 
 namespace RaftTorture.Linux.Points;

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using System.Diagnostics;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Scenarios;
 using RaftTorture.Scenarios.Faults.Points;

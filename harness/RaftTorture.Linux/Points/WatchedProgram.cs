@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Programs;
 using RaftTorture.Running;
 using RaftTorture.Scenarios.Faults.Points;

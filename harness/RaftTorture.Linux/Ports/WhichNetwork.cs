@@ -1,5 +1,3 @@
-using RaftTorture.Linux.Cleanup;
-
 namespace RaftTorture.Linux.Ports;
 
 /// <summary>Identifies the network of a machine. Two machines with equal replies share a network namespace of one kernel.</summary>

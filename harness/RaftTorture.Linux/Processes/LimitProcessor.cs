@@ -1,6 +1,3 @@
-using System.Diagnostics;
-using RaftTorture.Linux.Cleanup;
-
 namespace RaftTorture.Linux.Processes;
 
 /// <summary>Limits a process to a share of one processor, replacing a previous limit. See <see cref="DutyCycle"/>.</summary>

@@ -1,6 +1,4 @@
 using System.ComponentModel;
-using System.Diagnostics;
-using RaftTorture.Linux.Cleanup;
 using RaftTorture.Scenarios.Nodes;
 
 namespace RaftTorture.Linux.Processes;

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using RaftTorture.Running;
 
 namespace RaftTorture.Linux.Processes;

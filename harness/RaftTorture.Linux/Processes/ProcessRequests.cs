@@ -1,6 +1,3 @@
-using System.Diagnostics;
-using RaftTorture.Linux.Cleanup;
-
 namespace RaftTorture.Linux.Processes;
 
 internal sealed record LookAtProcess(int Pid) : KernelQuery<ProcessReading>

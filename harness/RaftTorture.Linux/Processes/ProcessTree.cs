@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
-using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Disks;
 
 namespace RaftTorture.Linux.Processes;

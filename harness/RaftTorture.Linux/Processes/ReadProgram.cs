@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using RaftTorture.Linux.Cleanup;
 
 namespace RaftTorture.Linux.Processes;
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using RaftTorture.Linux.Cleanup;
 
 namespace RaftTorture.Linux.Processes;
 

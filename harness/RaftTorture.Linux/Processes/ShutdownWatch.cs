@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Points;
 using RaftTorture.Scenarios.Faults;

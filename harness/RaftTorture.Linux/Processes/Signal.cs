@@ -1,8 +1,6 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
-using RaftTorture.Linux.Cleanup;
 
 namespace RaftTorture.Linux.Processes;
 

@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
 using System.ComponentModel;
-using System.Diagnostics;
-using RaftTorture.Linux.Cleanup;
 using RaftTorture.Running;
 
 namespace RaftTorture.Linux.Programs;

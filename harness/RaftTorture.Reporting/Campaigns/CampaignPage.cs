@@ -1,8 +1,5 @@
 using RaftTorture.Campaigns;
-using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Campaigns;

@@ -1,5 +1,4 @@
 using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
 

@@ -1,7 +1,6 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
-using RaftTorture.Reporting.Markup;
 
 namespace RaftTorture.Reporting.Campaigns;
 

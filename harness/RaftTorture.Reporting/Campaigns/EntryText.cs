@@ -1,9 +1,6 @@
 using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Findings;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Campaigns;
 

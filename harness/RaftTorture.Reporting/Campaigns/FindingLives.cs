@@ -1,13 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Results;
 using RaftTorture.Reporting.Exports;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Reporting.Violations;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Workloads;
 

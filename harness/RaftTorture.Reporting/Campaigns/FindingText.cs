@@ -1,8 +1,5 @@
 using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Exports;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Campaigns;
 

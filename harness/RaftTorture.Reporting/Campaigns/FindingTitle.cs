@@ -1,10 +1,6 @@
 using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Results;
 using RaftTorture.Lockstep;
-using RaftTorture.Reporting.Violations;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Campaigns;
 

@@ -1,5 +1,4 @@
 using RaftTorture.Campaigns;
-using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
 using static RaftTorture.Reporting.Markup.Elements;
 

@@ -1,6 +1,5 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Reporting.Charts;
-using RaftTorture.Reporting.Markup;
 
 namespace RaftTorture.Reporting.Campaigns;
 

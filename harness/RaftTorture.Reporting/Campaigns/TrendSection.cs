@@ -1,7 +1,4 @@
 using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
 using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Campaigns;

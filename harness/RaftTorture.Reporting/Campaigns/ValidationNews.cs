@@ -1,9 +1,5 @@
 using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Reporting.Campaigns;
 

@@ -1,13 +1,9 @@
 using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Findings;
-using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
 using RaftTorture.Reporting.Rules;
-using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Campaigns;

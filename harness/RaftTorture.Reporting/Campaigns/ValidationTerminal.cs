@@ -1,9 +1,6 @@
 using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Findings;
-using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Rules;
-using RaftTorture.Reporting.Summaries;
 using Spectre.Console;
 using static RaftTorture.Reporting.Terminal.ConsoleSummary;
 

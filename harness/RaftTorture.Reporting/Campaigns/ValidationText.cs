@@ -2,13 +2,9 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Exports;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Campaigns.English;
 
 namespace RaftTorture.Reporting.Campaigns;

@@ -1,6 +1,4 @@
 using System.Text;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
 
 namespace RaftTorture.Reporting.Charts;
 

@@ -1,6 +1,3 @@
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
-
 namespace RaftTorture.Reporting.Charts;
 
 /// <summary>The picture with which a report opens: faults, leaders and the results of clients on one time axis.</summary>

@@ -1,8 +1,3 @@
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Reporting.Violations;
-using RaftTorture.Scenarios.Faults;
-
 namespace RaftTorture.Reporting.Charts;
 
 /// <summary>The frame of a chart: grid, faults behind the data, labels around it.</summary>

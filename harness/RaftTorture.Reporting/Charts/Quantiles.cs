@@ -1,5 +1,3 @@
-using RaftTorture.Reporting.Summaries;
-
 namespace RaftTorture.Reporting.Charts;
 
 /// <summary>Quantiles by nearest rank, so that each is the latency of a real operation.</summary>

@@ -1,6 +1,3 @@
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
-
 namespace RaftTorture.Reporting.Charts;
 
 /// <summary>The number of operations that ended each second, with a line for each outcome.</summary>

@@ -1,7 +1,5 @@
 using System.Text;
 using RaftTorture.Campaigns;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Nodes;
 
 namespace RaftTorture.Reporting.Charts;

@@ -1,5 +1,3 @@
-using RaftTorture.Reporting.Summaries;
-
 namespace RaftTorture.Reporting.Charts;
 
 /// <summary>A vertical axis.</summary>

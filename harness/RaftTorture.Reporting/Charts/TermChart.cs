@@ -1,8 +1,5 @@
 using System.Text;
 using RaftTorture.Campaigns;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Charts;
 

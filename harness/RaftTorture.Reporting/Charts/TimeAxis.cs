@@ -1,6 +1,3 @@
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
-
 namespace RaftTorture.Reporting.Charts;
 
 /// <summary>The horizontal axis of all charts in a report, in nanoseconds since the start of the run.</summary>

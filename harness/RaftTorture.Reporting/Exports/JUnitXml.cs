@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Xml.Linq;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Reporting.Markup;
 
 namespace RaftTorture.Reporting.Exports;
 

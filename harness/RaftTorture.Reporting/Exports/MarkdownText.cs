@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using RaftTorture.Reporting.Markup;
 
 namespace RaftTorture.Reporting.Exports;
 

@@ -1,7 +1,5 @@
 using System.Diagnostics;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Formats.Edn;
-using RaftTorture.Reporting.Violations;
 
 namespace RaftTorture.Reporting.Exports;
 

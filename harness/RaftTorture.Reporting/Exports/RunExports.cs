@@ -1,12 +1,7 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Formats.Edn;
 using RaftTorture.Checking.Results;
 using RaftTorture.Reporting.Incidents;
-using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Rules;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Reporting.Violations;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Exports;
 

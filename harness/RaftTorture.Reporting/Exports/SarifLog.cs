@@ -1,10 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Results;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Violations;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Exports;
 

@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Checkers;
-
 namespace RaftTorture.Reporting.Exports;
 
 /// <summary>A test case for CI servers and code scanners: a checker of a run, or a system or bug of a campaign.</summary>

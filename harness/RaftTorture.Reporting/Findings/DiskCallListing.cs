@@ -1,5 +1,4 @@
 using RaftTorture.Lockstep;
-using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Reporting.Findings;
 

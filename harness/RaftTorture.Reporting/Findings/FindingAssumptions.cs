@@ -1,9 +1,6 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Results;
 using RaftTorture.Lockstep;
-using RaftTorture.Reporting.Violations;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Reporting.Findings;

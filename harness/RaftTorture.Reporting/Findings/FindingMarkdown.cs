@@ -3,11 +3,7 @@ using RaftTorture.Checking.Histories;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Exports;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Violations;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Masking;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Findings;
 

@@ -1,6 +1,4 @@
-using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Masking;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Findings;
 

@@ -1,5 +1,3 @@
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Nodes;
 

@@ -1,8 +1,5 @@
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Reporting.Violations;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Reporting.Incidents.ClusterTimeline;

@@ -1,7 +1,3 @@
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Reporting.Incidents;
 
 /// <summary>The time in which a node claimed to lead, from the first poll that showed it until a poll or a crash ended it.</summary>

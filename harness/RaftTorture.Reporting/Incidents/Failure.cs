@@ -1,13 +1,8 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
 using RaftTorture.Checking.Streaming;
 using RaftTorture.Lockstep;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Reporting.Violations;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Reporting.Incidents;

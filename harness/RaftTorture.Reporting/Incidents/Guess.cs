@@ -1,6 +1,4 @@
 using RaftTorture.Lockstep;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Incidents;
 

@@ -1,10 +1,6 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Reporting.Exports;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Faults.Paced;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using Spectre.Console;
 using static RaftTorture.Reporting.Markup.Elements;

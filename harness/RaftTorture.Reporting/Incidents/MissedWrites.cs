@@ -1,6 +1,4 @@
 using RaftTorture.Checking.Histories;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Reporting.Incidents.ClusterTimeline;
 using static RaftTorture.Reporting.Summaries.Duration;

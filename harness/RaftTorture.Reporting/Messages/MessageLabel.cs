@@ -4,7 +4,6 @@ using System.Text.RegularExpressions;
 using RaftTorture.Reporting.Messages.Encodings;
 using RaftTorture.Reporting.Messages.Protocols;
 using RaftTorture.Scenarios.Masking;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Messages;
 

@@ -4,7 +4,6 @@ using RaftTorture.Protobuf;
 using RaftTorture.Reporting.Messages.Encodings;
 using RaftTorture.Reporting.Messages.Protocols;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Messages;
 

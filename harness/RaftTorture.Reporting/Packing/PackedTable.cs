@@ -1,7 +1,6 @@
 using System.IO.Compression;
 using System.Runtime.InteropServices;
 using System.Text;
-using RaftTorture.Reporting.Markup;
 
 namespace RaftTorture.Reporting.Packing;
 

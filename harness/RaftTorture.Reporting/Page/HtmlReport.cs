@@ -1,12 +1,7 @@
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Replay;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Sections;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Page;
 

@@ -1,8 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
 
 namespace RaftTorture.Reporting.Page;
 

@@ -1,6 +1,4 @@
 using System.Text.RegularExpressions;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Traces;
 
 namespace RaftTorture.Reporting.Replay;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Packing;
 using RaftTorture.Scenarios.Traces;
 

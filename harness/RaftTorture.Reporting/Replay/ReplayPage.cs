@@ -1,4 +1,3 @@
-using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
 
 namespace RaftTorture.Reporting.Replay;

@@ -1,8 +1,6 @@
 using System.Text.RegularExpressions;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
-using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Traces;
 
 namespace RaftTorture.Reporting.Replay;

@@ -1,7 +1,5 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Rules;
 

@@ -1,6 +1,4 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Rules;
 

@@ -1,10 +1,5 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
-using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Reporting.Violations;
-using RaftTorture.Scenarios.Plans;
 using Spectre.Console;
 using static RaftTorture.Reporting.Terminal.ConsoleSummary;
 

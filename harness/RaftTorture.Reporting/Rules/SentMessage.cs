@@ -1,5 +1,4 @@
 using RaftTorture.Reporting.Messages;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Rules;
 

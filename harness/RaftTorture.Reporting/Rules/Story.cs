@@ -1,10 +1,6 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Results;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Incidents;
-using RaftTorture.Reporting.Violations;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Reporting.Rules;

@@ -1,9 +1,5 @@
 using System.Text.RegularExpressions;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Rules;
 

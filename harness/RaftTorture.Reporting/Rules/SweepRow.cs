@@ -1,8 +1,6 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Exports;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Rules;
 

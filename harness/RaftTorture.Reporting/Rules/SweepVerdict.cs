@@ -1,9 +1,7 @@
 using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Findings;
-using RaftTorture.Scenarios.Faults;
 using static RaftTorture.Campaigns.English;
 using static RaftTorture.Reporting.Rules.SweepRow;
 

@@ -1,7 +1,4 @@
 using RaftTorture.Campaigns;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Faults;
 using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Sections;

@@ -1,7 +1,4 @@
 using RaftTorture.Reporting.Charts;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Nodes;
 
 namespace RaftTorture.Reporting.Sections;

@@ -1,9 +1,4 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Reporting.Violations;
-using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Sections;

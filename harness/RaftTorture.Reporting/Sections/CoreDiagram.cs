@@ -1,7 +1,5 @@
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Violations;
 
 namespace RaftTorture.Reporting.Sections;
 

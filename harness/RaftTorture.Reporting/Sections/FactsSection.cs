@@ -1,7 +1,4 @@
 using RaftTorture.Reporting.Charts;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Schedules;
 using static RaftTorture.Reporting.Markup.Elements;
 

@@ -1,5 +1,3 @@
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
 using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Sections;

@@ -1,5 +1,3 @@
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Timelines;
 
 namespace RaftTorture.Reporting.Sections;

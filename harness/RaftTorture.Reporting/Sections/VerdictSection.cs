@@ -1,14 +1,8 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Results;
 using RaftTorture.Reporting.Charts;
 using RaftTorture.Reporting.Incidents;
-using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
 using RaftTorture.Reporting.Rules;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Reporting.Violations;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Sections;

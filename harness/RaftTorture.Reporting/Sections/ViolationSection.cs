@@ -1,7 +1,4 @@
 using RaftTorture.Checking.Results;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Reporting.Violations;
 using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Sections;

@@ -1,10 +1,7 @@
 using System.Globalization;
 using RaftTorture.Campaigns;
 using RaftTorture.Reporting.Campaigns;
-using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Stores;

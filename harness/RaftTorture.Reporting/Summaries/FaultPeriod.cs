@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Faults;
-
 namespace RaftTorture.Reporting.Summaries;
 
 /// <summary>The time in which a fault was active, from its start to the end of its heal, in nanoseconds since the start of the run.</summary>

@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Faults;
-
 namespace RaftTorture.Reporting.Summaries;
 
 /// <summary>Shortens lists of links to groups of nodes: <c>n1 n2 n4 | n3 n5</c> stands for the twelve links between the two groups.</summary>

@@ -2,9 +2,6 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using RaftTorture.Lockstep.Fuzz;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Summaries;
 

@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Reporting.Summaries;
 
 /// <summary>Everything about a run that several sections of the report need, computed once.</summary>

@@ -1,9 +1,5 @@
 using RaftTorture.Lockstep;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Violations;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
-using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Reporting.Markup.Elements;
 
 namespace RaftTorture.Reporting.Summaries;

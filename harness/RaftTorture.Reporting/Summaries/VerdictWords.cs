@@ -1,9 +1,5 @@
 using System.Diagnostics;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Operations;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Summaries;
 

@@ -1,6 +1,4 @@
 using RaftTorture.Reporting.Charts;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Terminal;
 

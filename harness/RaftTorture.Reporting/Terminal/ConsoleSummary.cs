@@ -1,10 +1,5 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Incidents;
-using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Rules;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Reporting.Violations;
-using RaftTorture.Scenarios.Plans;
 using Spectre.Console;
 
 namespace RaftTorture.Reporting.Terminal;

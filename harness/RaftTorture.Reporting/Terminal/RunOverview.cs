@@ -1,10 +1,5 @@
 using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Reporting.Violations;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Operations;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Terminal;
 

@@ -1,8 +1,4 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Results;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Reporting.Violations;
 using Spectre.Console;
 using static RaftTorture.Reporting.Terminal.ConsoleSummary;
 

@@ -1,10 +1,6 @@
 using System.Runtime.InteropServices;
 using RaftTorture.Checking.Histories;
-using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Packing;
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Reporting.Violations;
-using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Reporting.Timelines;
 

@@ -1,6 +1,3 @@
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Faults;
-
 namespace RaftTorture.Reporting.Violations;
 
 /// <summary>Says in clauses what faults did to the cluster, such as "n1 was down".</summary>

@@ -1,9 +1,5 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Transactions;
-using RaftTorture.Reporting.Markup;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Violations;
 

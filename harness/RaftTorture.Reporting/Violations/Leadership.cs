@@ -1,7 +1,3 @@
-using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Reporting.Violations;
 
 /// <summary>

@@ -1,6 +1,5 @@
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
-using RaftTorture.Reporting.Markup;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Reporting.Violations;

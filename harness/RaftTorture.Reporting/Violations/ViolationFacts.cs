@@ -1,6 +1,5 @@
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
-using RaftTorture.Reporting.Summaries;
 
 namespace RaftTorture.Reporting.Violations;
 

@@ -1,6 +1,4 @@
 using System.Text.Json;
-using System.Text.RegularExpressions;
-using RaftTorture.Systems.Http;
 
 namespace RaftTorture.Systems.Described;
 

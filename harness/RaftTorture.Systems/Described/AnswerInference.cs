@@ -1,7 +1,4 @@
 using System.Text;
-using System.Text.RegularExpressions;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Systems.Http;
 
 namespace RaftTorture.Systems.Described;
 

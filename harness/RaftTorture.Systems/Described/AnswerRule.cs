@@ -1,11 +1,6 @@
-using System.Collections.Immutable;
 using System.Diagnostics;
-using System.Text.RegularExpressions;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Protobuf;
 using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Workloads;
-using RaftTorture.Systems.Http;
 using static RaftTorture.Systems.Described.OperationSyntax;
 
 namespace RaftTorture.Systems.Described;

@@ -1,8 +1,4 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems.Http;
 
 namespace RaftTorture.Systems.Described;
 

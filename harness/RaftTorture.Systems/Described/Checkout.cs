@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Systems.Described;
 
 /// <summary>A second checkout of the sources around a target file. The file's paths lie there, and its text is the same.</summary>

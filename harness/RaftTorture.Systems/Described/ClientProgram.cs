@@ -1,14 +1,10 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Diagnostics;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
 using RaftTorture.Running.Lockstep;
 using RaftTorture.Scenarios.Masking;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Systems.Described;
 

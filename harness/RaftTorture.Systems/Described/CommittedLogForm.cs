@@ -1,6 +1,5 @@
 using System.Text.Json;
 using RaftTorture.Checking.Checkers.Logs;
-using RaftTorture.Systems.Http;
 
 namespace RaftTorture.Systems.Described;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Systems.Described;
 
 /// <summary>A target file's settings for existing containers: a vendor's image, or the services of a Compose file.</summary>

@@ -1,12 +1,8 @@
-using System.Collections.Immutable;
 using System.Net;
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Masking;
-using RaftTorture.Scenarios.Plans;
 using YamlDotNet.RepresentationModel;
 
 namespace RaftTorture.Systems.Described;

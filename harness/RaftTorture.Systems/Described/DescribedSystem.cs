@@ -1,20 +1,14 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Net;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Checkers.Logs;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
 using RaftTorture.Running.Lockstep;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
-using RaftTorture.Systems.Http;
 using TriggerCondition = RaftTorture.Scenarios.Faults.Triggers.Condition;
 
 namespace RaftTorture.Systems.Described;

@@ -1,8 +1,5 @@
 using System.Diagnostics;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Workloads;
-using RaftTorture.Systems.Http;
 using static RaftTorture.Systems.Described.ExperimentCluster;
 
 namespace RaftTorture.Systems.Described;

@@ -1,5 +1,3 @@
-using RaftTorture.Running.Clusters;
-
 namespace RaftTorture.Systems.Described;
 
 /// <summary>

@@ -1,8 +1,4 @@
 using System.Text.Json;
-using System.Text.RegularExpressions;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Systems.Described;
 

@@ -1,10 +1,6 @@
 using System.Diagnostics;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Workloads;
-using RaftTorture.Systems.Http;
 
 namespace RaftTorture.Systems.Described;
 

@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using Google.Protobuf.Reflection;
 using RaftTorture.Protobuf;
-using RaftTorture.Systems.Http;
 
 namespace RaftTorture.Systems.Described;
 

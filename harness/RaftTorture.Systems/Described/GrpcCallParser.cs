@@ -1,5 +1,4 @@
 using RaftTorture.Protobuf;
-using RaftTorture.Scenarios.Plans;
 using YamlDotNet.RepresentationModel;
 
 namespace RaftTorture.Systems.Described;

@@ -1,8 +1,3 @@
-using RaftTorture.Checking.Histories;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Workloads;
-using RaftTorture.Systems.Http;
-
 namespace RaftTorture.Systems.Described;
 
 /// <summary>A client that sends operations over HTTP or gRPC as a target file describes, and follows redirects to other nodes.</summary>

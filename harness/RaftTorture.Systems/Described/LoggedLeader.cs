@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using RaftTorture.Running.Clusters;
-
 namespace RaftTorture.Systems.Described;
 
 /// <summary>

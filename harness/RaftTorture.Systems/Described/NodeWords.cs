@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Running;
 using RaftTorture.Scenarios.Masking;
 

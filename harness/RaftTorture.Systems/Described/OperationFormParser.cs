@@ -1,7 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 using YamlDotNet.RepresentationModel;
 
 namespace RaftTorture.Systems.Described;

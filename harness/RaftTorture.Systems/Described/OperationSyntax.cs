@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
 using System.Text.Json;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Systems.Described;
 

@@ -1,10 +1,6 @@
-using System.Collections.Immutable;
 using RaftTorture.Kv.Api;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Lockstep;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems.Http;
 using YamlDotNet.RepresentationModel;
 
 namespace RaftTorture.Systems.Described;

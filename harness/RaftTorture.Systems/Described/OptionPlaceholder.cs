@@ -1,7 +1,3 @@
-using System.Collections.Immutable;
-using System.Text.RegularExpressions;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Systems.Described;
 
 /// <summary>

@@ -1,6 +1,4 @@
-using RaftTorture.Checking.Histories;
 using RaftTorture.Scenarios.Masking;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Systems.Described;
 

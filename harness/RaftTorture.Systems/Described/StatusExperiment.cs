@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Systems.Http;
 using static RaftTorture.Systems.Described.ExperimentCluster;
 
 namespace RaftTorture.Systems.Described;

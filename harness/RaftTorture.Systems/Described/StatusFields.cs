@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-using RaftTorture.Systems.Http;
 using static RaftTorture.Systems.Described.StatusInference;
 
 namespace RaftTorture.Systems.Described;

@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using RaftTorture.Systems.Http;
-
 namespace RaftTorture.Systems.Described;
 
 /// <summary>Finds the condition by which a status page shows its leader. <see cref="StatusFields"/> finds the other fields.</summary>

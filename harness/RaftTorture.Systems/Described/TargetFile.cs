@@ -1,12 +1,7 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Protobuf;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
-using RaftTorture.Systems.Http;
 
 namespace RaftTorture.Systems.Described;
 

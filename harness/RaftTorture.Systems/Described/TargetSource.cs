@@ -1,9 +1,5 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
-using System.Text.RegularExpressions;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 using YamlDotNet.RepresentationModel;
 
 namespace RaftTorture.Systems.Described;

@@ -1,12 +1,8 @@
-using System.Collections.Immutable;
-using System.Text.RegularExpressions;
 using RaftTorture.Running.Files;
 using RaftTorture.Running.TestData;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Operations;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 using YamlDotNet.RepresentationModel;
 
 namespace RaftTorture.Systems.Described;

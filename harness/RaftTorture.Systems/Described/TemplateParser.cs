@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Scenarios.Plans;
 using YamlDotNet.RepresentationModel;
 
 namespace RaftTorture.Systems.Described;

@@ -1,7 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Systems.Described;
 

@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 using YamlDotNet.RepresentationModel;
 
 namespace RaftTorture.Systems.Described;

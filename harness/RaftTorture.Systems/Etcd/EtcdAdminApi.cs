@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using RaftTorture.Kv.Api;
-using RaftTorture.Systems.Http;
 
 namespace RaftTorture.Systems.Etcd;
 

@@ -1,7 +1,4 @@
 using System.Text.Json.Nodes;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Systems.Etcd;
 

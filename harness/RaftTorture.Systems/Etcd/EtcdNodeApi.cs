@@ -1,9 +1,7 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using RaftTorture.Kv.Api;
-using RaftTorture.Systems.Http;
 
 namespace RaftTorture.Systems.Etcd;
 

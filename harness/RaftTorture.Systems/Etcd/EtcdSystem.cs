@@ -1,11 +1,6 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json.Nodes;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Workloads;
-using RaftTorture.Systems.Http;
 
 namespace RaftTorture.Systems.Etcd;
 

@@ -1,8 +1,5 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Systems.Etcd;
 

@@ -2,7 +2,6 @@ using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Grpc.Reflection.V1;
 using RaftTorture.Protobuf;
-using RaftTorture.Running.Clusters;
 
 namespace RaftTorture.Systems.Http;
 

@@ -1,7 +1,6 @@
 using System.Net.Http.Headers;
 using Grpc.Core;
 using Grpc.Net.Client;
-using RaftTorture.Running.Clusters;
 
 namespace RaftTorture.Systems.Http;
 

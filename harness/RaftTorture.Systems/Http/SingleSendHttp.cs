@@ -3,7 +3,6 @@ using System.Net.Http.Headers;
 using System.Text;
 using Google.Protobuf.Reflection;
 using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Lockstep;
 using RaftTorture.Scenarios.Masking;
 

@@ -1,7 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Systems.Described.OperationSyntax;
 
 namespace RaftTorture.Systems.Redis;

@@ -1,9 +1,5 @@
-using System.Collections.Immutable;
 using System.Globalization;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Systems.Redis;
 

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
 
 namespace RaftTorture.Systems.Reference;
 

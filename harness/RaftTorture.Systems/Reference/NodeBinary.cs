@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using System.Diagnostics;
 using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
 
 namespace RaftTorture.Systems.Reference;
 

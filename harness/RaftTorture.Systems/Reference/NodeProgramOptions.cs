@@ -1,6 +1,4 @@
 using System.Globalization;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Systems.Reference;
 

@@ -1,11 +1,7 @@
-using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Globalization;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Client;
 using RaftTorture.Kv;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Systems.Reference;
 

@@ -1,12 +1,7 @@
-using System.Collections.Immutable;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Client;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Lockstep;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Triggers;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Systems.Reference;
 

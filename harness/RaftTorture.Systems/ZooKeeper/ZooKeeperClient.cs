@@ -1,6 +1,3 @@
-using RaftTorture.Checking.Histories;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Systems.Described.OperationSyntax;
 
 namespace RaftTorture.Systems.ZooKeeper;

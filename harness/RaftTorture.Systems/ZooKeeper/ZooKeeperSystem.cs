@@ -1,9 +1,5 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
-using System.Text.RegularExpressions;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Running.Clusters;
 
 namespace RaftTorture.Systems.ZooKeeper;
 

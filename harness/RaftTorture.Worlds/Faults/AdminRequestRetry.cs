@@ -1,5 +1,4 @@
 using RaftTorture.Kv.Api;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Lockstep;
 
 namespace RaftTorture.Worlds.Faults;

@@ -1,11 +1,5 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
-using RaftTorture.Linux;
-using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Worlds.Faults.Clocks;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Faults;
 

@@ -1,5 +1,4 @@
 using RaftTorture.Kv.Api;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Faults;
 

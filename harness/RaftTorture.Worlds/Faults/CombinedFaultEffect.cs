@@ -1,7 +1,3 @@
-using RaftTorture.Linux;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Worlds.Nodes;
-
 namespace RaftTorture.Worlds.Faults;
 
 /// <summary>Combines the results for several nodes.</summary>

@@ -1,11 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
-using RaftTorture.Linux;
-using RaftTorture.Linux.Processes;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Systems;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Faults;
 

@@ -1,10 +1,4 @@
-using System.Diagnostics;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Disks;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Systems;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Faults;
 

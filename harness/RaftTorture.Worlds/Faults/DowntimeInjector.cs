@@ -1,8 +1,3 @@
-using System.Diagnostics;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Worlds.Nodes;
-
 namespace RaftTorture.Worlds.Faults;
 
 /// <summary>Takes nodes down by a kill, a shutdown or the loss of their machine, and starts them again.</summary>

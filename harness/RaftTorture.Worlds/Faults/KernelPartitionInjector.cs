@@ -1,8 +1,4 @@
-using System.Collections.Immutable;
-using System.Diagnostics;
 using RaftTorture.Linux.LinkProbes;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Worlds.Network;
 
 namespace RaftTorture.Worlds.Faults;

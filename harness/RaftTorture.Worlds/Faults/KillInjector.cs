@@ -1,8 +1,3 @@
-using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Worlds.Nodes;
-
 namespace RaftTorture.Worlds.Faults;
 
 /// <summary>

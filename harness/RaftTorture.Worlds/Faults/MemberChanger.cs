@@ -1,11 +1,5 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using RaftTorture.Kv.Api;
-using RaftTorture.Linux.Processes;
-using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Systems;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Faults;
 

@@ -1,9 +1,3 @@
-using System.Diagnostics;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Systems;
-using RaftTorture.Worlds.Nodes;
-
 namespace RaftTorture.Worlds.Faults;
 
 /// <summary>

@@ -1,10 +1,4 @@
-using System.Diagnostics;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Memory;
-using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Faults;
 

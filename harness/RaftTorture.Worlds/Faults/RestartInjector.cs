@@ -1,10 +1,3 @@
-using System.Diagnostics;
-using RaftTorture.Linux;
-using RaftTorture.Linux.Processes;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Worlds.Nodes;
-
 namespace RaftTorture.Worlds.Faults;
 
 /// <summary>Restarts nodes: repeatedly and all at once, as after a bad deployment, or one after the other, as in a rolling upgrade.</summary>

@@ -1,11 +1,3 @@
-using System.Diagnostics;
-using RaftTorture.Linux;
-using RaftTorture.Linux.Processes;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Worlds.Nodes;
-
 namespace RaftTorture.Worlds.Faults;
 
 /// <summary>Stops a node as a service manager does: it sends the stop signal, waits, and kills the node if it still runs.</summary>

@@ -1,8 +1,4 @@
 using RaftTorture.Kv.Api;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Systems;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Faults;
 

@@ -1,12 +1,5 @@
-using System.Collections.Immutable;
-using System.Diagnostics;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Points;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Points;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Faults;
 

@@ -1,5 +1,3 @@
-using RaftTorture.Running.Clusters;
-
 namespace RaftTorture.Worlds.Files;
 
 /// <summary>The .NET runtime of this process, with ASP.NET Core.</summary>

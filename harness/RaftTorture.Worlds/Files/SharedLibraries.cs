@@ -1,6 +1,4 @@
 using System.Text.RegularExpressions;
-using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
 
 namespace RaftTorture.Worlds.Files;
 

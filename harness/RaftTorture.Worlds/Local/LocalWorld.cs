@@ -1,20 +1,11 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.Net;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Cleanup;
-using RaftTorture.Linux.Processes;
-using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
 using RaftTorture.Systems.Reference;
 using RaftTorture.Worlds.Local.Faults;
 using RaftTorture.Worlds.Local.Network;
 using RaftTorture.Worlds.Netns;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Local;
 

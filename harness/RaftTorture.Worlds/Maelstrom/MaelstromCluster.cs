@@ -1,22 +1,13 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
-using System.Diagnostics;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
-using RaftTorture.Linux;
-using RaftTorture.Linux.Processes;
-using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Worlds.Faults;
 using RaftTorture.Worlds.Network;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Maelstrom;
 

@@ -1,15 +1,8 @@
-using System.Diagnostics;
 using System.Net;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
-using RaftTorture.Linux.Processes;
-using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Maelstrom;
 

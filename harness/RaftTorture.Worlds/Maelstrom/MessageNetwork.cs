@@ -1,10 +1,7 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Linux.Packets;
 using RaftTorture.Scenarios;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Worlds.Maelstrom;
 

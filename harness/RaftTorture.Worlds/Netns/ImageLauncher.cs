@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using RaftTorture.Linux.Containers;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Systems;
 
 namespace RaftTorture.Worlds.Netns;
 

@@ -1,9 +1,5 @@
 using System.ComponentModel;
-using System.Diagnostics;
-using RaftTorture.Linux;
-using RaftTorture.Linux.Processes;
 using RaftTorture.Linux.Programs;
-using RaftTorture.Running;
 
 namespace RaftTorture.Worlds.Netns;
 

@@ -1,6 +1,4 @@
-using RaftTorture.Linux;
 using RaftTorture.Linux.Disks;
-using RaftTorture.Systems;
 
 namespace RaftTorture.Worlds.Netns;
 

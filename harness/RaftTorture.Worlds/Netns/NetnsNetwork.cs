@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Namespaces;
 using RaftTorture.Linux.Programs;
 

@@ -1,10 +1,7 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.IO.Pipes;
 using System.Reflection;
 using System.Runtime.InteropServices;
-using RaftTorture.Linux.Processes;
-using RaftTorture.Running.Clusters;
 
 namespace RaftTorture.Worlds.Netns;
 

@@ -1,22 +1,13 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Clocks.Faketime;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Memory;
 using RaftTorture.Linux.Namespaces;
-using RaftTorture.Linux.Processes;
 using RaftTorture.Linux.Programs;
-using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Lockstep;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Points;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
 using RaftTorture.Systems.Reference;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Netns;
 

@@ -1,12 +1,7 @@
-using System.Collections.Immutable;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Connections;
 using RaftTorture.Linux.Firewall;
 using RaftTorture.Linux.LinkProbes;
 using RaftTorture.Linux.Packets;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Network;
 

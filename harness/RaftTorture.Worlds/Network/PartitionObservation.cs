@@ -1,6 +1,4 @@
-using System.Diagnostics;
 using RaftTorture.Linux.LinkProbes;
-using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Worlds.Network;
 

@@ -1,6 +1,5 @@
 using RaftTorture.Linux.LinkProbes;
 using RaftTorture.Linux.Packets;
-using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Worlds.Network;
 

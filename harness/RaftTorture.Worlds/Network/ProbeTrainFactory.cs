@@ -1,5 +1,4 @@
 using RaftTorture.Linux.LinkProbes;
-using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Worlds.Network;
 

@@ -1,8 +1,4 @@
 using RaftTorture.Kv.Api;
-using RaftTorture.Linux;
-using RaftTorture.Linux.Processes;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
 
 namespace RaftTorture.Worlds.Nodes;
 

@@ -1,6 +1,3 @@
-using RaftTorture.Linux.Processes;
-using RaftTorture.Running.Clusters;
-
 namespace RaftTorture.Worlds.Nodes;
 
 /// <summary>Finds, kills and restarts the nodes that a fault names.</summary>

@@ -1,9 +1,3 @@
-using System.Diagnostics;
-using RaftTorture.Linux;
-using RaftTorture.Linux.Processes;
-using RaftTorture.Running;
-using RaftTorture.Scenarios.Faults;
-
 namespace RaftTorture.Worlds.Nodes;
 
 /// <summary>One run of a node as a process.</summary>

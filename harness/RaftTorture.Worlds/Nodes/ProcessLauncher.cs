@@ -1,8 +1,5 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
-using System.Diagnostics;
-using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
 
 namespace RaftTorture.Worlds.Nodes;
 

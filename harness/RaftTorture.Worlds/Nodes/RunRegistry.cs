@@ -1,5 +1,4 @@
 using System.Text.Json;
-using RaftTorture.Linux.Processes;
 
 namespace RaftTorture.Worlds.Nodes;
 

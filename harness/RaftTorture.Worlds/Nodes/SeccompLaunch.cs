@@ -1,11 +1,6 @@
-using System.Collections.Immutable;
 using System.Globalization;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Points;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Points;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
 
 namespace RaftTorture.Worlds.Nodes;
 

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Net.Sockets;
-using RaftTorture.Running.Clusters;
 
 namespace RaftTorture.Worlds.Nodes;
 

@@ -1,8 +1,5 @@
-using System.Collections.Immutable;
 using System.Net;
 using System.Runtime.InteropServices;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Systems;
 using RaftTorture.Worlds.Files;
 
 namespace RaftTorture.Worlds.Ssh;

@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Worlds.Ssh;
 

@@ -1,16 +1,10 @@
-using System.Collections.Immutable;
 using System.Net.NetworkInformation;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Connections;
 using RaftTorture.Linux.Firewall;
 using RaftTorture.Linux.Hosts;
 using RaftTorture.Linux.LinkProbes;
 using RaftTorture.Linux.Packets;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
 using RaftTorture.Worlds.Network;
 
 namespace RaftTorture.Worlds.Ssh;

@@ -1,8 +1,4 @@
 using System.ComponentModel;
-using System.Diagnostics;
-using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Worlds.Ssh;
 

@@ -1,11 +1,6 @@
-using System.Diagnostics;
 using System.Text;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Agent;
 using RaftTorture.Linux.Hosts;
-using RaftTorture.Running;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Worlds.Ssh;
 

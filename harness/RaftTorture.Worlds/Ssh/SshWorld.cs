@@ -1,19 +1,11 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.IO.Compression;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Hosts;
 using RaftTorture.Linux.Memory;
-using RaftTorture.Linux.Processes;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
 using RaftTorture.Systems.Reference;
 using RaftTorture.Worlds.Files;
 using RaftTorture.Worlds.Netns;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Ssh;
 

@@ -3,8 +3,6 @@ using System.Security.Cryptography;
 using System.Text;
 using RaftTorture.Mutants;
 using RaftTorture.Replica;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Simulation.Runs;
 using YamlDotNet.RepresentationModel;
 

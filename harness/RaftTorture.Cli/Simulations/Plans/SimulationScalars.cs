@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using RaftTorture.Raft;
-using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults.Points;
 using RaftTorture.Simulation.Faults;
 

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using RaftTorture.Reporting.Messages.Encodings;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Messages.Protocols;
 

@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using RaftTorture.Reporting.Messages.Encodings;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Messages.Protocols;
 

@@ -4,7 +4,6 @@ using System.Text.Json.Nodes;
 using RaftTorture.Protobuf;
 using RaftTorture.Reporting.Messages.Encodings;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Messages.Protocols;
 

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using RaftTorture.Reporting.Messages.Encodings;
 using RaftTorture.Scenarios.Masking;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Messages.Protocols;
 

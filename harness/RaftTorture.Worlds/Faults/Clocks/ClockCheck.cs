@@ -1,7 +1,3 @@
-using System.Diagnostics;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Faults;
-
 namespace RaftTorture.Worlds.Faults.Clocks;
 
 /// <summary>Reads a node's clock to check that a clock fault has taken effect, or has been healed.</summary>

@@ -1,7 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
-using RaftTorture.Linux;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Faults.Clocks;
 

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace RaftTorture.Worlds.Faults.Clocks;
 
 /// <summary>One reading of a node's clock.</summary>

@@ -1,9 +1,5 @@
-using System.Diagnostics;
-using RaftTorture.Linux;
 using RaftTorture.Linux.Clocks;
 using RaftTorture.Linux.Clocks.Faketime;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Faults.Clocks;
 

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using RaftTorture.Running;
 
 namespace RaftTorture.Worlds.Local.Network;
 

@@ -1,6 +1,3 @@
-using System.Diagnostics;
-using RaftTorture.Scenarios.Faults;
-
 namespace RaftTorture.Worlds.Local.Network;
 
 /// <summary>One direction of a link: its current shape, shared by all connections, and its traffic counters.</summary>

@@ -1,8 +1,5 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using RaftTorture.Running;
-using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Worlds.Local.Network;
 

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using RaftTorture.Scenarios;
-using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Worlds.Local.Network;
 

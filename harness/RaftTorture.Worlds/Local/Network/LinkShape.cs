@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Faults;
-
 namespace RaftTorture.Worlds.Local.Network;
 
 /// <summary>How one direction of a link treats its traffic.</summary>

@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using System.Net;
 using RaftTorture.Scenarios;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Worlds.Network;
 
 namespace RaftTorture.Worlds.Local.Network;

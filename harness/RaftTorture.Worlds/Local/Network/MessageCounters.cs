@@ -1,7 +1,4 @@
 using System.Buffers.Binary;
-using System.Collections.Immutable;
-using System.Diagnostics;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults.Triggers;
 
 namespace RaftTorture.Worlds.Local.Network;

@@ -1,0 +1,10 @@
+global using System.Collections.Immutable;
+global using System.Net;
+global using Docker.DotNet;
+global using Docker.DotNet.Models;
+global using RaftTorture.Docker.Leftovers;
+global using RaftTorture.Linux;
+global using RaftTorture.Running.Clusters;
+global using RaftTorture.Scenarios.Plans;
+global using RaftTorture.Systems;
+global using RaftTorture.Worlds.Files;

@@ -1,0 +1,3 @@
+global using System.Collections.Immutable;
+global using System.Diagnostics;
+global using RaftTorture.Linux.Cleanup;

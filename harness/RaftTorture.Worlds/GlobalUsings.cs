@@ -1,0 +1,10 @@
+global using System.Collections.Immutable;
+global using System.Diagnostics;
+global using RaftTorture.Linux;
+global using RaftTorture.Linux.Processes;
+global using RaftTorture.Running;
+global using RaftTorture.Running.Clusters;
+global using RaftTorture.Scenarios.Faults;
+global using RaftTorture.Scenarios.Plans;
+global using RaftTorture.Systems;
+global using RaftTorture.Worlds.Nodes;
