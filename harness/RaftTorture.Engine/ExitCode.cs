@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using RaftTorture.Checking.Checkers;
 
 namespace RaftTorture.Engine;
 

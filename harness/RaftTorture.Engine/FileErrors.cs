@@ -1,6 +1,4 @@
 using System.Text.Json;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine;
 

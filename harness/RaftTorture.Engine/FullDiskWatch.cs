@@ -1,8 +1,5 @@
 using System.Diagnostics;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Running;
-using RaftTorture.Running.Files;
-using RaftTorture.Systems;
 
 namespace RaftTorture.Engine;
 

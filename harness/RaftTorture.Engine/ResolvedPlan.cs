@@ -1,12 +1,8 @@
 using System.Collections.Immutable;
-using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Running;
 using RaftTorture.Running.Lockstep;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Schedules;
-using RaftTorture.Systems;
 using RaftTorture.Worlds.Netns;
 
 namespace RaftTorture.Engine;

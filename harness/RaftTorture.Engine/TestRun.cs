@@ -1,8 +1,6 @@
 using System.Reflection;
 using System.Runtime.InteropServices;
 using DotNet.Testcontainers.Builders;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Methods;
 using RaftTorture.Engine.Verdicts;
 using RaftTorture.Reporting.Findings;
@@ -11,16 +9,12 @@ using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Execution;
-using RaftTorture.Running.Files;
 using RaftTorture.Running.Lockstep;
 using RaftTorture.Running.Recording;
 using RaftTorture.Running.TestData;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Schedules;
 using RaftTorture.Scenarios.Workloads;
-using RaftTorture.Systems;
 using RaftTorture.Systems.Reference;
 using RaftTorture.Worlds;
 

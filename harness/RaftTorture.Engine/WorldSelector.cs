@@ -1,8 +1,6 @@
 using DotNet.Testcontainers.Builders;
 using RaftTorture.Docker;
 using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
 using RaftTorture.Systems.Reference;
 using RaftTorture.Worlds;
 using RaftTorture.Worlds.Local;

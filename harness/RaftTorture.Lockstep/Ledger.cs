@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
 

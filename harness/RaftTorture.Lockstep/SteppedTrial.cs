@@ -1,8 +1,6 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.TrialResult;
 
 namespace RaftTorture.Lockstep;

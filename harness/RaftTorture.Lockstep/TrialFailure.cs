@@ -6,7 +6,6 @@ using RaftTorture.Checking.Streaming;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
 

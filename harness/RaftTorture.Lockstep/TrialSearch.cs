@@ -1,5 +1,4 @@
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using RaftTorture.Checking.Checkers;
 
 namespace RaftTorture.Running;
 

@@ -1,8 +1,6 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Text;
 using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Running;
 

@@ -1,8 +1,6 @@
 using System.Collections;
-using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using RaftTorture.Scenarios.Masking;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Running;
 

@@ -1,7 +1,3 @@
-using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Running;
 
 /// <summary>

@@ -1,9 +1,4 @@
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Running;
 

@@ -1,9 +1,7 @@
-using System.Collections.Immutable;
 using RaftTorture.Checking.Transactions;
 using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Faults.Paced;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Scenarios.Plans;
 

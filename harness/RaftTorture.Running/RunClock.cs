@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace RaftTorture.Running;
 
 /// <summary>The one clock of a run: monotonic, in nanoseconds since the run started.</summary>

@@ -1,20 +1,13 @@
-using System.Collections.Immutable;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Checkers.Logs;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Streaming;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Execution;
 using RaftTorture.Running.Files;
 using RaftTorture.Running.Recording;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Generators;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Operations;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Schedules;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Running;
 

@@ -1,12 +1,7 @@
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using RaftTorture.Checking.Checkers.Logs;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Execution;
 using RaftTorture.Running.TestData;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Running;
 

@@ -1,8 +1,4 @@
 using System.Text.RegularExpressions;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Running;
 

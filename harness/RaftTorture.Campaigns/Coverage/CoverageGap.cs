@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Lockstep;
 using static RaftTorture.Campaigns.English;
 
 namespace RaftTorture.Campaigns;

@@ -1,5 +1,3 @@
-using RaftTorture.Lockstep.Fuzz;
-
 namespace RaftTorture.Campaigns;
 
 /// <summary>How a system has done in the tests that have found a bug in some Raft. Those that do not apply to it are left out.</summary>

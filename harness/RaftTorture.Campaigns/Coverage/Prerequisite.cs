@@ -1,8 +1,5 @@
-using RaftTorture.Lockstep;
-using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Campaigns;

@@ -1,7 +1,3 @@
-using System.Text.Json.Serialization;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Lockstep.Fuzz;
-
 namespace RaftTorture.Campaigns;
 
 /// <summary>How far the tests of a rule, an activity or an operation have got. The verdict comes from their results.</summary>

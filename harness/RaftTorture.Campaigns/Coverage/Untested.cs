@@ -1,8 +1,5 @@
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Lockstep;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
 

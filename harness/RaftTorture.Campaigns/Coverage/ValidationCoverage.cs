@@ -1,8 +1,4 @@
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Lockstep;
-using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Faults.Paced;
-using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Campaigns.English;
 
 namespace RaftTorture.Campaigns;

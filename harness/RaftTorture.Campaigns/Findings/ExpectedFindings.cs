@@ -1,6 +1,4 @@
-using RaftTorture.Lockstep;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
 

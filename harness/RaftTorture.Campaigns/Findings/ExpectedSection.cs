@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Campaigns;
 
 /// <summary>Advises how to update the section <c>expected</c> of the target file after a validation.</summary>

@@ -1,7 +1,3 @@
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Lockstep;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Campaigns;
 
 /// <summary>The failures of one system in one world that have the same id. <see cref="FindingGroups"/> creates the findings.</summary>

@@ -1,6 +1,3 @@
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Lockstep;
-
 namespace RaftTorture.Campaigns;
 
 /// <summary>Groups the failures of a campaign or a validation into findings.</summary>

@@ -1,7 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.Json.Serialization;
-using RaftTorture.Lockstep;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
 

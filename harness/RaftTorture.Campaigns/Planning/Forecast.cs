@@ -1,5 +1,3 @@
-using RaftTorture.Lockstep;
-using RaftTorture.Lockstep.Fuzz;
 using static RaftTorture.Campaigns.English;
 
 namespace RaftTorture.Campaigns;

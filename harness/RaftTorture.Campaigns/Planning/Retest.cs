@@ -1,7 +1,3 @@
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Lockstep;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Campaigns;
 
 /// <summary>The answer to "is it fixed?", from the worst to the best.</summary>

@@ -1,7 +1,4 @@
 using System.Globalization;
-using RaftTorture.Lockstep;
-using RaftTorture.Lockstep.Fuzz;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
 

@@ -1,5 +1,3 @@
-using RaftTorture.Lockstep;
-
 namespace RaftTorture.Campaigns;
 
 /// <summary>Lists the cases of a validation in their order: those of the suite, and then those of the search.</summary>

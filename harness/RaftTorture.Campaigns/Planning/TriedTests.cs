@@ -1,5 +1,3 @@
-using RaftTorture.Lockstep;
-using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Faults.Paced;
 
 namespace RaftTorture.Campaigns;

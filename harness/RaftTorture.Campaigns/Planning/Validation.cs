@@ -1,6 +1,3 @@
-using RaftTorture.Lockstep;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Campaigns;
 
 /// <summary>The campaign of <c>validate</c>. Its <see cref="Suite"/> lists its cases.</summary>

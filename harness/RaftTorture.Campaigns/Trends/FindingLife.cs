@@ -1,6 +1,3 @@
-using System.Text.Json.Serialization;
-using RaftTorture.Lockstep;
-
 namespace RaftTorture.Campaigns;
 
 /// <summary>The status of a finding after the latest campaign that ran its system.</summary>

@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Checkers;
-
 namespace RaftTorture.Campaigns;
 
 /// <summary>The figures of one campaign of a trend.</summary>

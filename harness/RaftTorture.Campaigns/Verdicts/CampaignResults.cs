@@ -1,8 +1,3 @@
-using System.Text.Json.Serialization;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Lockstep;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Campaigns;
 
 /// <summary>The recorded results of a campaign, in any order and possibly from several machines.</summary>

@@ -1,6 +1,3 @@
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Lockstep;
-using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Campaigns.English;
 
 namespace RaftTorture.Campaigns;

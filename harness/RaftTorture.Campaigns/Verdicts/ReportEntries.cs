@@ -1,6 +1,3 @@
-using RaftTorture.Lockstep;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Campaigns;
 
 /// <summary>Groups the findings of a validation that look like one bug into one entry of the report.</summary>

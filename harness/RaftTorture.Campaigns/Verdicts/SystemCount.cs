@@ -1,6 +1,3 @@
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Lockstep;
-
 namespace RaftTorture.Campaigns;
 
 /// <summary>The number of runs of one system in one world, by verdict.</summary>

@@ -1,7 +1,3 @@
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Lockstep;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Campaigns;
 
 /// <summary>The test results of a validation, sorted by method and by build.</summary>

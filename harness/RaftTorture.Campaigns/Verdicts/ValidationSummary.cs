@@ -1,7 +1,4 @@
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Lockstep;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Campaigns.English;
 
 namespace RaftTorture.Campaigns;

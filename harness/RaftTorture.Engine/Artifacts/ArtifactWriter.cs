@@ -7,9 +7,7 @@ using RaftTorture.Reporting.Messages;
 using RaftTorture.Reporting.Page;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Summaries;
-using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Artifacts;
 

@@ -1,12 +1,8 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
-using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Findings;
 using RaftTorture.Reporting.Rules;
-using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Artifacts;
 

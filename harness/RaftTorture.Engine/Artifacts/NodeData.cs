@@ -1,5 +1,4 @@
 using RaftTorture.Linux.Disks;
-using RaftTorture.Running.Files;
 
 namespace RaftTorture.Engine.Artifacts;
 

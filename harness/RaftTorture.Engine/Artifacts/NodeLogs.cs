@@ -1,10 +1,7 @@
 using RaftTorture.Reporting.Sections;
 using RaftTorture.Reporting.Violations;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Engine.Artifacts;

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Artifacts;
 

@@ -1,7 +1,3 @@
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
-
 namespace RaftTorture.Engine.Artifacts;
 
 /// <summary>Writes the result files of a run or a campaign into a directory that may also hold the user's files.</summary>

@@ -3,9 +3,7 @@ using System.Text.Json;
 using RaftTorture.Engine.Verdicts;
 using RaftTorture.Reporting.Replay;
 using RaftTorture.Reporting.Summaries;
-using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Masking;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Traces;
 
 namespace RaftTorture.Engine.Artifacts;

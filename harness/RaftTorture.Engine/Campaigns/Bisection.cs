@@ -1,6 +1,4 @@
 using System.Collections.Immutable;
-using RaftTorture.Campaigns;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Campaigns;
 

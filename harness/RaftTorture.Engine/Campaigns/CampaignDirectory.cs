@@ -1,12 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Methods;
 using RaftTorture.Reporting.Campaigns;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Campaigns;
 

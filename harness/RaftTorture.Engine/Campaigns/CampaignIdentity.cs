@@ -1,7 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using RaftTorture.Campaigns;
-using RaftTorture.Running.Files;
 
 namespace RaftTorture.Engine.Campaigns;
 

@@ -1,12 +1,8 @@
 using System.Text.Json;
-using RaftTorture.Campaigns;
 using RaftTorture.Checking.Histories;
-using RaftTorture.Engine.Artifacts;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Findings;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Campaigns;
 

@@ -1,10 +1,6 @@
 using System.Diagnostics;
-using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Running;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Campaigns;
 

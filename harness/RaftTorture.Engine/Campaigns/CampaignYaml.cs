@@ -1,7 +1,3 @@
-using RaftTorture.Campaigns;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Engine.Campaigns;
 
 /// <summary>Reads the plan file of a campaign.</summary>

@@ -1,8 +1,3 @@
-using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Engine.Artifacts;
-using RaftTorture.Lockstep;
-
 namespace RaftTorture.Engine.Campaigns;
 
 /// <summary>

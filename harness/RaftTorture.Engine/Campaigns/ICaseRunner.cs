@@ -1,4 +1,3 @@
-using RaftTorture.Campaigns;
 using RaftTorture.Engine.Jobs;
 
 namespace RaftTorture.Engine.Campaigns;

@@ -1,16 +1,8 @@
-using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
-using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Shrinking;
 using RaftTorture.Engine.Verdicts;
-using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Violations;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
 
 namespace RaftTorture.Engine.Campaigns;
 

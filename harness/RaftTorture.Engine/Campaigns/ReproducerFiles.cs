@@ -1,9 +1,4 @@
-using RaftTorture.Campaigns;
-using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
 
 namespace RaftTorture.Engine.Campaigns;
 

@@ -1,11 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using RaftTorture.Campaigns;
-using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems.Described;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;

@@ -1,7 +1,3 @@
-using RaftTorture.Campaigns;
-using RaftTorture.Lockstep;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Engine.Campaigns;
 
 /// <summary>Merges the shards of a campaign that ran in several places. The order in which they are given does not matter.</summary>

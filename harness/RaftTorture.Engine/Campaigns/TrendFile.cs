@@ -1,11 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Engine.Artifacts;
 using RaftTorture.Reporting.Campaigns;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Campaigns;
 

@@ -1,10 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
-using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Running;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Campaigns;
 

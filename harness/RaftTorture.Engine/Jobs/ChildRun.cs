@@ -1,9 +1,6 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
-using RaftTorture.Engine.Artifacts;
 using RaftTorture.Linux.Processes;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Worlds.Netns;
 
 namespace RaftTorture.Engine.Jobs;

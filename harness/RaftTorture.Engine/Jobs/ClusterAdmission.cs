@@ -1,5 +1,3 @@
-using RaftTorture.Lockstep;
-
 namespace RaftTorture.Engine.Jobs;
 
 /// <summary>Decides how many lockstep clusters may run at once, from what one cluster costs.</summary>

@@ -1,8 +1,6 @@
 using System.Diagnostics;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Scenarios.Operations;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Engine.Jobs;

@@ -1,11 +1,5 @@
-using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Sweeps;
-using RaftTorture.Lockstep;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
 
 namespace RaftTorture.Engine.Methods;
 

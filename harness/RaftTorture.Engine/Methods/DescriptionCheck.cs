@@ -1,19 +1,11 @@
-using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Verdicts;
-using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
-using RaftTorture.Systems;
 using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Engine.Methods;

@@ -1,13 +1,6 @@
 using System.Diagnostics;
-using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Sweeps;
-using RaftTorture.Lockstep;
-using RaftTorture.Running.Files;
 using RaftTorture.Running.Lockstep;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
 
 namespace RaftTorture.Engine.Methods;
 

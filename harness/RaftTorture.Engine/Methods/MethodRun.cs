@@ -1,21 +1,14 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Text.Json;
-using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Sweeps;
-using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
-using RaftTorture.Systems;
 using RaftTorture.Worlds.Netns;
 
 namespace RaftTorture.Engine.Methods;

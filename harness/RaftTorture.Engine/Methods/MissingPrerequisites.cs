@@ -1,7 +1,3 @@
-using RaftTorture.Campaigns;
-using RaftTorture.Lockstep;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
 using RaftTorture.Worlds.Netns;
 
 namespace RaftTorture.Engine.Methods;

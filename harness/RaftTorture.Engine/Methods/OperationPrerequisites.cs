@@ -1,6 +1,3 @@
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
-
 namespace RaftTorture.Engine.Methods;
 
 /// <summary>Finds what a system or a world lacks for an operation test, before any node is started.</summary>

@@ -1,10 +1,6 @@
-using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Operations;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Methods;
 

@@ -1,8 +1,5 @@
 using System.Text.RegularExpressions;
-using RaftTorture.Campaigns;
 using RaftTorture.Linux.Disks;
-using RaftTorture.Running.Files;
-using RaftTorture.Systems;
 using RaftTorture.Worlds.Lockstep;
 
 namespace RaftTorture.Engine.Methods;

@@ -1,11 +1,5 @@
-using RaftTorture.Campaigns;
-using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
-using RaftTorture.Systems;
 using RaftTorture.Worlds.Netns;
 
 namespace RaftTorture.Engine.Methods;

@@ -1,9 +1,7 @@
 using System.Collections.Immutable;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Points;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Engine.Points;

@@ -1,15 +1,10 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Summaries;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Points;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
-using RaftTorture.Systems;
 
 namespace RaftTorture.Engine.Points;
 

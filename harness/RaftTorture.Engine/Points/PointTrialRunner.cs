@@ -1,16 +1,11 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Text.Json.Serialization;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Verdicts;
-using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Running.Clusters;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Points;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Points;
 

@@ -1,11 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
-using RaftTorture.Campaigns;
 using RaftTorture.Engine.Verdicts;
-using RaftTorture.Lockstep;
-using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults.Explicit;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Engine.Shrinking;

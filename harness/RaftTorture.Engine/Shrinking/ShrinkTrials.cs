@@ -1,10 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Verdicts;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Shrinking;
 

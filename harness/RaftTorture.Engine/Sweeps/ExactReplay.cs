@@ -1,10 +1,6 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Linux.Clocks;
-using RaftTorture.Lockstep;
 using RaftTorture.Running;
-using RaftTorture.Running.Files;
 using RaftTorture.Running.Lockstep;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Sweeps;
 

@@ -1,10 +1,6 @@
-using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Rules;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Sweeps;
 

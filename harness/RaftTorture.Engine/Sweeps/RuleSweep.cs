@@ -1,6 +1,3 @@
-using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Rules;
 

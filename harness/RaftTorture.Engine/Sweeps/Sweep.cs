@@ -1,18 +1,11 @@
 using System.Diagnostics;
-using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Methods;
 using RaftTorture.Linux.Clocks;
-using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running;
-using RaftTorture.Running.Files;
 using RaftTorture.Running.Lockstep;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
 using RaftTorture.Worlds.Lockstep;
 
 namespace RaftTorture.Engine.Sweeps;

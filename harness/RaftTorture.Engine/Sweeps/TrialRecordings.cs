@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using RaftTorture.Lockstep;
 
 namespace RaftTorture.Engine.Sweeps;
 

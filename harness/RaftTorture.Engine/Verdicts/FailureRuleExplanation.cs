@@ -1,11 +1,7 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
 using RaftTorture.Reporting.Incidents;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
-using RaftTorture.Systems;
 using RaftTorture.Systems.Described;
 
 namespace RaftTorture.Engine.Verdicts;

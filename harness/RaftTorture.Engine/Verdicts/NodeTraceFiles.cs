@@ -1,4 +1,3 @@
-using RaftTorture.Running.Files;
 using RaftTorture.Simulation.Traces;
 
 namespace RaftTorture.Engine.Verdicts;

@@ -1,7 +1,3 @@
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Simulation.Traces;
 
 namespace RaftTorture.Engine.Verdicts;

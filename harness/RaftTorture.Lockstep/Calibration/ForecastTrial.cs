@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using RaftTorture.Lockstep.Fuzz;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
 

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Text.Json;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
 

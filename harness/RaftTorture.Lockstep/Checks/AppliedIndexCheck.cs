@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Lockstep;
 
 /// <summary>Finds an applied index that goes back while its process runs.</summary>

@@ -1,6 +1,3 @@
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
-
 namespace RaftTorture.Lockstep;
 
 /// <summary>Finds a follower that stays behind although all traffic is delivered.</summary>

@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.CommandActions;
 
 namespace RaftTorture.Lockstep;

@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Lockstep;
 
 /// <summary>The final checks of a scenario or an episode, in their order.</summary>

@@ -1,6 +1,4 @@
 using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;

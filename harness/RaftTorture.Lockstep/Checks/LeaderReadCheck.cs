@@ -1,6 +1,5 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Lockstep;
 

@@ -1,5 +1,4 @@
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
 

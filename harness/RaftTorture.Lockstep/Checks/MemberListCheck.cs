@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Lockstep;
 
 /// <summary>Finds nodes that have applied the same entries, but list different members.</summary>

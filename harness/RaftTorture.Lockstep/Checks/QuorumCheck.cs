@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Lockstep;
 
 /// <summary>Finds a leader that is elected, or a write that is acknowledged, without messages from a majority.</summary>

@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Lockstep;
 

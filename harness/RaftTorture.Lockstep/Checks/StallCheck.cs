@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.Member;
 
 namespace RaftTorture.Lockstep;

@@ -2,8 +2,6 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Operations;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Lockstep;
 

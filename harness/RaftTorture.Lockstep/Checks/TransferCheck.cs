@@ -1,6 +1,3 @@
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
-
 namespace RaftTorture.Lockstep;
 
 /// <summary>Finds a leadership transfer that reports success, although the named successor does not become the leader.</summary>

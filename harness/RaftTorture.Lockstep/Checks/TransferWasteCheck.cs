@@ -1,6 +1,5 @@
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
 

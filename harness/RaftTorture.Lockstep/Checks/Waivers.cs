@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using RaftTorture.Lockstep.Fuzz;
 
 namespace RaftTorture.Lockstep;

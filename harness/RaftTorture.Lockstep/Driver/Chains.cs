@@ -1,5 +1,4 @@
 using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Lockstep;
 

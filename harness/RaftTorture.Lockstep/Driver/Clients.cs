@@ -1,7 +1,5 @@
 using RaftTorture.Checking.Histories;
 using RaftTorture.Scenarios;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Lockstep;
 

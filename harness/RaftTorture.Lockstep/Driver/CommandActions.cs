@@ -1,4 +1,3 @@
-using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;

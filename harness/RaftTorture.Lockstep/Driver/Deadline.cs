@@ -1,4 +1,3 @@
-using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Lockstep.Clients;
 using static RaftTorture.Lockstep.SystemProfile;
 

@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Workloads;
-
 namespace RaftTorture.Lockstep;
 
 /// <summary>Keeps a supply of keys that every node has, so that episodes can delete one while a node lags.</summary>

@@ -1,8 +1,6 @@
 using RaftTorture.Checking.Histories;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Lockstep;
 

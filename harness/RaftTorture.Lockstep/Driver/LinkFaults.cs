@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Lockstep;
 
 /// <summary>Tracks lasting network faults: held links, silent connections and small buffers. None closes a connection.</summary>

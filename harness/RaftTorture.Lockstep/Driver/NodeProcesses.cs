@@ -1,5 +1,4 @@
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
 

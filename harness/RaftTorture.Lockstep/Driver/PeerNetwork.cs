@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Lockstep;
 
 /// <summary>Delivers, delays and drops the traffic between nodes. A parked burst is delayed until it is unparked.</summary>

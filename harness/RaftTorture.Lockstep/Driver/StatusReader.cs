@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Lockstep;
 
 /// <summary>Reads the role and term of nodes, and remembers the leader of each term.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Runs the episodes of a failure on the builds that <see cref="Replays"/> asks for, and turns each run into results.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Replays the episodes that some known findings share, until they fail or have passed often enough.</summary>

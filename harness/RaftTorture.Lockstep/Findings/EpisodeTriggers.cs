@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using static RaftTorture.Lockstep.TriggerClass;
 
 namespace RaftTorture.Lockstep.Fuzz;

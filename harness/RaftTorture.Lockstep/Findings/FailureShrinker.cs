@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Scenarios.Plans;
-
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>A failure of a trial, which is a sequence of fuzz episodes on one cluster.</summary>

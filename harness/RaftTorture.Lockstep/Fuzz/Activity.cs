@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Lockstep.Fuzz;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>What a search knows about an activity when it starts: from earlier validations, and from before an interruption.</summary>

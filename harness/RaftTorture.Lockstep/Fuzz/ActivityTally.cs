@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>The faults that one activity can have, and which of them were tried.</summary>

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Globalization;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep.Fuzz;
 

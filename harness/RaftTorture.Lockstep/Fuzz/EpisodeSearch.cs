@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using RaftTorture.Scenarios;
 
 namespace RaftTorture.Lockstep.Fuzz;

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Lockstep.TrialResult;
 
 namespace RaftTorture.Lockstep.Fuzz;

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using RaftTorture.Scenarios.Faults;
 using static RaftTorture.Lockstep.Fuzz.StepKind;
 using static RaftTorture.Lockstep.Member;

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep.Fuzz;
 

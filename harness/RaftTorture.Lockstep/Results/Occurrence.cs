@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
 

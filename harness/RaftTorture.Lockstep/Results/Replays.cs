@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
 

@@ -1,9 +1,7 @@
-using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Serialization;
 using RaftTorture.Lockstep.Fuzz;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
 

@@ -1,6 +1,4 @@
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.Clients;
 using static RaftTorture.Lockstep.SetupFailedException;
 

@@ -1,5 +1,4 @@
 using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.Clients;
 using static RaftTorture.Lockstep.SetupFailedException;
 using static RaftTorture.Lockstep.SystemProfile;

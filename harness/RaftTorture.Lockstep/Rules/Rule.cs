@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.ExtraVariant;
 using static RaftTorture.Lockstep.RulePrerequisites;
 

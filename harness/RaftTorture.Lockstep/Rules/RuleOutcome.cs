@@ -1,7 +1,6 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Lockstep;
 

@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
 

@@ -1,4 +1,3 @@
-using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Lockstep.TrialResult;
 
 namespace RaftTorture.Lockstep;

@@ -1,6 +1,3 @@
-using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Workloads;
-
 namespace RaftTorture.Running.Clusters;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace RaftTorture.Running.Clusters;
 
 /// <summary>The status codes of gRPC. They can share a field with HTTP statuses, because those begin at 100.</summary>

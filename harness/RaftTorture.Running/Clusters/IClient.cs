@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Workloads;
-
 namespace RaftTorture.Running.Clusters;
 
 /// <summary>The connection of one process to the system under test. Performs one operation at a time.</summary>

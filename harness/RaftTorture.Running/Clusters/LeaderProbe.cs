@@ -1,7 +1,3 @@
-using System.Diagnostics;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Workloads;
-
 namespace RaftTorture.Running.Clusters;
 
 /// <summary>

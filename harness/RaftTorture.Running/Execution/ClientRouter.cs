@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Workloads;
-
 namespace RaftTorture.Running.Execution;
 
 /// <summary>

@@ -1,5 +1,4 @@
 using RaftTorture.Checking.Checkers.Logs;
-using RaftTorture.Running.Clusters;
 
 namespace RaftTorture.Running.Execution;
 

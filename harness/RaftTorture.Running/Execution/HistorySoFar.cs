@@ -1,9 +1,4 @@
-using System.Diagnostics;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Recording;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Running.Execution;
 

@@ -1,11 +1,6 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Recording;
 using RaftTorture.Scenarios.Generators;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Running.Execution;
 

@@ -1,7 +1,3 @@
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
-
 namespace RaftTorture.Running.Execution;
 
 /// <summary>Notices when the harness's own timers fire late. The machine is then overloaded, and the nodes are late too.</summary>

@@ -1,8 +1,5 @@
-using System.Collections.Immutable;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Recording;
 using RaftTorture.Scenarios.Generators;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Running.Execution;
 

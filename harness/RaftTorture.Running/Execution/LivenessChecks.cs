@@ -1,11 +1,5 @@
-using System.Collections.Immutable;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios;
 using RaftTorture.Scenarios.Generators;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Running.Execution;
 

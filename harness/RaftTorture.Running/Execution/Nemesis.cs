@@ -1,13 +1,7 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
-using System.Diagnostics;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Recording;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Explicit;
 using RaftTorture.Scenarios.Generators;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Running.Execution;
 

@@ -1,14 +1,10 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.Text.RegularExpressions;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Recording;
 using RaftTorture.Scenarios.Faults.Triggers;
 using RaftTorture.Scenarios.Generators;
 using RaftTorture.Scenarios.Masking;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Running.Execution;
 

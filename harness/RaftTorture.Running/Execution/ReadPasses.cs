@@ -1,8 +1,4 @@
-using RaftTorture.Checking.Histories;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Recording;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Running.Execution;
 

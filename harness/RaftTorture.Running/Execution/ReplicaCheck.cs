@@ -1,13 +1,7 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Lockstep;
-using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Generators;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Running.Execution;
 

@@ -1,6 +1,3 @@
-using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Faults;
-
 namespace RaftTorture.Running.Execution;
 
 /// <summary>Checks fault confirmations against the history: a node that completes an operation was not really paused or killed.</summary>

@@ -1,9 +1,5 @@
 using System.Threading.Channels;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Streaming;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Running.Execution;
 

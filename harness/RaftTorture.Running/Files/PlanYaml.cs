@@ -1,4 +1,3 @@
-using RaftTorture.Scenarios.Plans;
 using YamlDotNet.RepresentationModel;
 
 namespace RaftTorture.Running.Files;

@@ -1,14 +1,9 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Checkers.Logs;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Running.Files;
 

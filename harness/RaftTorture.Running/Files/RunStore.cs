@@ -1,6 +1,4 @@
 using System.Text.Json;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Running.Files;
 

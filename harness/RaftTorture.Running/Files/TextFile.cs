@@ -1,7 +1,5 @@
 using System.Text;
 using RaftTorture.Checking.Formats;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Running.Files;
 

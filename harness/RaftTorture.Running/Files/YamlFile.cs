@@ -1,4 +1,3 @@
-using RaftTorture.Scenarios.Plans;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Tokens;
 using YamlDotNet.RepresentationModel;

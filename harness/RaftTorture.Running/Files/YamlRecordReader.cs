@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Reflection;
-using RaftTorture.Scenarios.Plans;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using RaftTorture.Scenarios.Plans;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 

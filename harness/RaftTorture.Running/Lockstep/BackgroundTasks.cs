@@ -1,6 +1,3 @@
-using System.Diagnostics;
-using RaftTorture.Running.Clusters;
-
 namespace RaftTorture.Running.Lockstep;
 
 /// <summary>Takes a cluster's steps while a task on another thread talks to its nodes, such as a start with its readiness checks.</summary>

@@ -1,8 +1,6 @@
 using System.Net;
 using RaftTorture.Lockstep;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Running.Lockstep;
 

@@ -1,8 +1,5 @@
-using RaftTorture.Checking.Histories;
 using RaftTorture.Lockstep;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Recording;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Running.Lockstep;
 

@@ -1,12 +1,6 @@
-using System.Collections.Immutable;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
-using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Recording;
-using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Running.Lockstep;
 

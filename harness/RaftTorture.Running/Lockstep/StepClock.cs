@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace RaftTorture.Running.Lockstep;
 
 /// <summary>

@@ -1,7 +1,4 @@
 using System.Buffers;
-using System.Collections.Immutable;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Running.Recording;
 

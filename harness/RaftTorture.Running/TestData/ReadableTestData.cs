@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
 using Bogus;
-using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Running.TestData;
 

@@ -1,5 +1,4 @@
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.SetupFailedException;
 
 namespace RaftTorture.Lockstep.Fuzz;

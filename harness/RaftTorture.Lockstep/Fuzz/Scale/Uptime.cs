@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep.Fuzz;
