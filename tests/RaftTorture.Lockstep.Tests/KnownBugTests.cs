@@ -56,6 +56,29 @@ internal sealed class KnownBugTests
     }
 
     [Test]
+    public void The_suite_runs_the_scenario_of_a_rule_only_for_a_known_test_and_at_the_node_that_it_names()
+    {
+        var episodes = new EpisodeSearch([], seed: 1, knownBugs: KnownBugTest.All, optional: Activity.OfRules) { HasTime = () => false };
+        var search = new FuzzSearch(Three, episodes);
+
+        MemoryCluster.Sweep(search, _ => Operated, Operated.Measure(), (_, _) => episodes.Episodes > 20);
+
+        var covered =
+            from tally in episodes.Tallies
+            from each in tally.Classes
+            where each.IsCovered && each.Step != "end"
+            select (tally.Activity.Id, each.Start.Node, each.Step);
+        Assert.That(covered, Is.EquivalentTo([("rule/first-read", 3, "read"), ("rule/deposed-read", 3, "election")]));
+        Assert.That(Results(search).Values, Is.EqualTo([KnownBugResult.Passed, KnownBugResult.Passed]));
+    }
+
+    [TestCase("up-to-date", "rule/up-to-date")]
+    [TestCase("up-to-date-stall", "rule/up-to-date")]
+    [TestCase("wrong-data-after-restart")]
+    public void A_broken_rule_takes_only_its_own_scenario_out_of_the_search(string finding, params string[] omitted) => Assert.That(
+        Activity.All.Concat(Activity.OfRules).Where(each => each.WouldRepeat([finding])).Select(each => each.Id), Is.EqualTo(omitted));
+
+    [Test]
     public void Without_time_to_search_the_suite_runs_to_its_end_and_no_further()
     {
         var episodes = new EpisodeSearch(Activity.Select(["failover", "read", "catch-up"]), seed: 1, knownBugs: KnownBugTest.All)

@@ -81,7 +81,8 @@ internal sealed class FuzzSweep : Sweep
     private IEnumerable<Activity> OptionalActivities(Shard part)
     {
         var own = part.Index == 1 ? System?.Ask(Plan, system => system.LockstepFaults) : null;
-        return (own ?? []).Select(fault => Activity.OfCommand(fault.Name)).Concat(part.OptionalActivities);
+        var scenarios = part.OptionalActivities.Where(activity => !activity.WouldRepeat(Case?.Explained ?? []));
+        return (own ?? []).Select(fault => Activity.OfCommand(fault.Name)).Concat(scenarios);
     }
 
     private Occurrence OccurrenceOf(FailureShrinker finding)

@@ -88,6 +88,10 @@ public sealed partial record Activity(string Name, string Start, TriggerClass Tr
     public static Activity? Find(string? id) =>
         OwnCommands.NameIn(id) is { } name ? OfCommand(name) : All.Concat(OfRules).FirstOrDefault(activity => activity.Id == id);
 
+    /// <summary>Whether one of these findings breaks its <see cref="Rule"/>. Its scenario would show that bug under a second id.</summary>
+    internal bool WouldRepeat(IEnumerable<string> findingIds) =>
+        Rule is not null && findingIds.Any(id => id == Rule.Name || id.StartsWith($"{Rule.Name}-", StringComparison.Ordinal));
+
     /// <summary>The id identifies an activity, because those of <see cref="OfCommand"/> are created anew.</summary>
     public bool Equals(Activity? other) => (Name, Start) == (other?.Name, other?.Start);
 

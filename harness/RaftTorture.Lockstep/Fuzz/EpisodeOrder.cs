@@ -156,7 +156,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     private IEnumerable<(ActivityTally Tally, KnownBugTally Known)> RankKnownBugTests(EpisodeSlot slot) =>
         from tally in tallies
         where !tally.IsGivenUp && slot.Fits(tally.Activity) && slot.HasSize(tally.Activity.MinNodes)
-        where !tally.Steps.IsEmpty || (tally.IsWaiting && (slot.Profile.IsMeasured || !tally.Activity.IsFirstStart))
+        where !tally.Steps.IsEmpty || tally.WantsCounting || (tally.IsWaiting && (slot.Profile.IsMeasured || !tally.Activity.IsFirstStart))
         from known in tally.KnownBugs
         where known.WantsEpisode && (known.Test.Fault is not { } fault || slot.Allows(fault))
         orderby known.SpentNs + (tally.Turns > 0 ? tally.SpentNs / tally.Turns : _spentNs / Math.Max(1, _episodes))

@@ -38,7 +38,7 @@ internal sealed class KnownBugTally(KnownBugTest test)
         :
         [
             .. faults.Where(each => each.Kind == test.Fault && test.IsAt(each.Target!)).DistinctBy(each => each.Target!.Class)
-                .Select(fault => new Episode(test.Activity, [fault]) { Start = starts[0], KnownBug = test }),
+                .Select(fault => new Episode(test.Activity, [fault]) { Start = starts.First(IsNamedByTest), KnownBug = test }),
         ];
 
     /// <summary>Returns the next episode. If the activity goes on after the fault, one episode has it at all remaining steps.</summary>
@@ -73,4 +73,6 @@ internal sealed class KnownBugTally(KnownBugTest test)
         _hasPassed |= outcome.WhyNot is null;
         _isInconclusive = outcome.IsInconclusive || (_isInconclusive && outcome.WhyNot is not null);
     }
+
+    private bool IsNamedByTest(StartingState start) => test.Start.Settings.All(start.Settings.Contains);
 }

@@ -11,6 +11,9 @@ internal sealed record KnownBugTest(string Id, Activity Activity, FuzzFault? Fau
     /// <summary>The first column of <c>known-bugs.tsv</c>. Several bugs may have the same test.</summary>
     public static ImmutableArray<KnownBugTest> All { get; } = [.. ReadRows().Select(row => row.Split('\t')[0]).Distinct().Select(Parse)];
 
+    /// <summary>The settings that its text names, such as the node whose steps get the fault.</summary>
+    public StartingState Start => Episode.Parse(Id.Split(": ")[0]).Start;
+
     /// <param name="text">An activity, optionally with a fault at a kind of step, as in <c>recovery/killed: power-cut at end</c>.</param>
     public static KnownBugTest Parse(string text) => text.Split([": ", " at "], StringSplitOptions.None) switch
     {
@@ -27,6 +30,8 @@ internal sealed record KnownBugTest(string Id, Activity Activity, FuzzFault? Fau
         "message" => seen => seen.Step.Kind == StepKind.Message,
         "small message" => seen => seen is { Step.Kind: StepKind.Message, IsLarge: false },
         "large message" => seen => seen is { Step.Kind: StepKind.Message, IsLarge: true },
+        "election" => seen => seen.Event == ScenarioEvent.Election,
+        "read" => seen => seen.Event == ScenarioEvent.Read,
         _ => throw new FormatException($"'{kind}' is not a kind of step"),
     };
 
