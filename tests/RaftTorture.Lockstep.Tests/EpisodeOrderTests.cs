@@ -37,6 +37,18 @@ internal sealed class EpisodeOrderTests
     }
 
     [Test]
+    public void A_short_search_of_many_activities_gives_every_kind_of_fault_a_turn()
+    {
+        const string activities = "catch-up,install-snapshot,take-snapshot,transfer,election,failover";
+
+        var search = Search(Operated, Operated, activities, episodes: 60);
+
+        var kinds = search.Episodes.Tallies.SelectMany(tally => tally.Classes).GroupBy(each => each.Fault).ToList();
+        Assert.That(kinds, Has.Count.GreaterThan(10));
+        Assert.That(kinds.Where(same => same.All(each => each.IsUntried)).Select(same => same.Key), Is.Empty);
+    }
+
+    [Test]
     public void Snapshot_installation_is_tested_with_conflicting_logs_that_end_before_at_and_after_the_snapshot()
     {
         var tails = Give("install-snapshot/deposed", episodes: 60).Where(episode => episode.HasTargets).Select(each => each.Start.Tail);

@@ -16,6 +16,9 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     /// <summary>Crashes lose their priority when only this many steps remain, all of which were skipped before.</summary>
     private const int FewSteps = 3;
 
+    /// <summary>A kind of fault comes before the crashes until it has had this many turns in all activities together.</summary>
+    private const int FewTurns = 3;
+
     /// <summary>
     /// One episode in this many is a random fault sequence. The ratio is reversed once an activity's classes are covered.
     /// </summary>
@@ -302,7 +305,13 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         var early = classes.FindAll(each => tally.Activity.IsRecovery || each.Instances[0].Step != StepId.End);
         var groups = _random.Shuffle((early is [] ? classes : early).GroupBy(each => (each.Fault, each.Start)));
 
-        // An activity starts over after a crash. So crashes come first, because one episode covers them at all its steps.
+        // Every kind of fault gets a few turns early, because a short search would otherwise end within the crashes.
+        var turns = _turns.AggregateBy(each => each.Key.Fault, 0, (sum, each) => sum + each.Value).ToDictionary();
+        var rare = groups.Where(same => turns.GetValueOrDefault(same.Key.Fault) < FewTurns).SelectMany(same => same);
+        if (!tally.IsWaiting && rare.Where(each => each.IsUntried).MaxBy(each => Novelty(tally, each)) is { } overdue)
+            return overdue;
+
+        // An activity starts over after a crash. So crashes come next, because one episode covers them at all its steps.
         var crashes = groups.Where(same => same.Key.Fault == FuzzFault.CrashClass)
             .Select(same => same.Where(each => each.IsUntried).ToList())
             .FirstOrDefault(open => open.Exists(each => !each.WasSkipped) || open.Count > FewSteps);
