@@ -44,6 +44,16 @@ internal sealed class EpisodeTableTests
     }
 
     [Test]
+    public void No_fault_takes_a_second_node_while_the_scenario_of_a_rule_has_failed_the_disk_of_one()
+    {
+        var system = CorrectForEpisodes.Single(each => each.ReportsLogLength) with { HasOperator = true };
+
+        var (verdict, _, _) = RunEpisodes(system, "rule/durable-entry trial=3: cut-off at message 3");
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Unknown), verdict.Summary);
+    }
+
+    [Test]
     public void A_transfer_may_fail_when_the_scenario_of_a_rule_elects_another_node()
     {
         var system = CorrectForEpisodes.Single(each => each.Name == "one connection for each peer") with { HasOperator = true };

@@ -397,6 +397,10 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         // ends.
         if (step.Kind == StepKind.Message && !IsDisturbed)
             _ = (Node.Status, Peer.Status);
+
+        // A node whose disk the scenario has failed may be down. A fault would count it among the majority that must accept writes.
+        if (Activity.Rule is not null && c.All.Any(node => node.HasDiskFailed))
+            return;
         if (_due.Take(seen) is not [_, ..] due)
             return;
         c.AddToTimeline($"{(_beginning is null ? "" : $"{_beginning}. ")}{moment} (step '{step}').");
