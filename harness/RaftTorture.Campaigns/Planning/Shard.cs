@@ -14,7 +14,7 @@ public sealed record Shard(int Index, int Count)
     /// <summary>The ids of its activities. Each shard counts the steps of its own, so no fault class is in two of them.</summary>
     internal IEnumerable<string> Activities => Share([.. Activity.All.Select(activity => activity.Id)]);
 
-    /// <summary>The activities that only its search runs.</summary>
+    /// <summary>Its activities of which the verdict needs no test.</summary>
     internal IEnumerable<Activity> OptionalActivities => Activity.OfRules.Where((_, n) => n % Count == Index - 1);
 
     /// <summary>The ids of all activities whose fault classes it covers.</summary>

@@ -200,7 +200,7 @@ public sealed partial record Activity
         },
     ];
 
-    /// <summary>The scenario of each rule, in the order in which a search takes them. The suite has none of them.</summary>
+    /// <summary>The scenario of each rule, in the order in which a search takes them. The suite has only their known bugs.</summary>
     /// <remarks>
     /// Those with a cheap setup come first. Among them, those about clients (section 8) lead, because the history shows any damage there.
     /// </remarks>

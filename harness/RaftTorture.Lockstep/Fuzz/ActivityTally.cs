@@ -24,7 +24,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
 
     public Activity Activity => activity;
 
-    /// <summary>Whether only the search runs it, so that the verdict does not need a test of it.</summary>
+    /// <summary>Whether the verdict needs no test of it. The suite then runs only its tests of known bugs.</summary>
     public bool IsOptional { get; init; }
 
     /// <summary>The tests of this activity that have found a bug in some Raft.</summary>

@@ -30,7 +30,7 @@ internal sealed class EpisodeSearch
     /// <param name="tried">The episodes that earlier searches have tried.</param>
     /// <param name="memory">What is known about each activity, by its id; null for nothing.</param>
     /// <param name="knownBugs">The tests to run first; null for none.</param>
-    /// <param name="optional">The activities that only the search runs, the most promising first; null for none.</param>
+    /// <param name="optional">The activities of which the verdict needs no test, the most promising first; null for none.</param>
     public EpisodeSearch(
         IEnumerable<Activity> activities, long seed, IEnumerable<string>? tried = null,
         IReadOnlyDictionary<string, ActivityMemory>? memory = null, IEnumerable<KnownBugTest>? knownBugs = null,
