@@ -92,6 +92,18 @@ public class FuzzTests : SweepFixture
         Assert.That(exitCode, Is.Zero, output + error);
     }
 
+    [Test, Slow]
+    public async Task A_large_snapshot_is_tested_although_the_only_follower_restarts_to_compact_its_log()
+    {
+        Need.Program("etcd");
+        string[] episode = ["--episode", "large-state/snapshot crash=kill", "--snapshot-threshold", "100", "--scheduler", "kernel"];
+        using var run = TortureRun.StartFuzz([], ["--system", "etcd", .. episode]);
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.Zero, output + error);
+    }
+
     [TestCase(" crash=kill", 0)]
     [TestCase("", ExitCode.Unknown)]
     public async Task Without_root_a_kill_passes_and_a_power_cut_is_not_tested(string setting, int expected)

@@ -133,6 +133,10 @@ internal static class LargeState
         c.AddToTimeline($"{leader} commits {count} small writes.");
         foreach (var node in followers.Prepend(leader))
             LogActivities.TryCompact(c, node, c.Others(node, absent));
+
+        // A follower that restarts for its compaction leaves the leader without a majority.
+        if (!leader.Leads)
+            c.Elect(leader, followers);
         c.Chains.Extend(leader, followers, Chains.Count);
     }
 
