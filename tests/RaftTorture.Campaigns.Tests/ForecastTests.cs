@@ -42,7 +42,7 @@ public class ForecastTests : ValidationFixture
 
         Assert.That(slow.Minutes, Is.GreaterThan(Lockstep.Rule.All.Length));
         Assert.That((slow with { Untestable = Limited.Untestable }).Minutes, Is.LessThan(slow.Minutes));
-        Assert.That((slow with { SecondsPerTest = 0.1 }).Minutes, Is.EqualTo(1));
+        Assert.That((slow with { SecondsPerTest = 0.1 }).Minutes, Is.EqualTo(3));
     }
 
     [TestCase(false, Validity.Unknown)]
@@ -63,17 +63,17 @@ public class ForecastTests : ValidationFixture
         var directory = CampaignDirectory.At(Folder.FullName, new(Campaign, "", Shard.Whole));
         var subject = new ValidationSubject(new Plan { Seed = 1 }, system: null, plan => plan) { WhyNoLockstep = null };
         var report = new MethodReport(new(0, Validity.Valid) { Forecast = Limited }) { Habits = new() { IsMeasured = true, TickNs = 7 } };
-        var (requests, printed) = (new List<MethodRequest>(), new List<Forecast>());
+        var requests = new List<MethodRequest>();
         var cases = new ValidationCases(subject, directory, StartAsync);
         var search = PassedCheck.Ran! with { Method = Method.Fuzz, TimeLimitSeconds = 5 };
 
-        await cases.CreateRun(printed.Add).ForecastAsync!(CancellationToken.None);
+        var forecast = await cases.CreateRun(_ => { }).ForecastAsync!(CancellationToken.None);
         var first = await cases.RunAsync(search, CancellationToken.None);
         await cases.RunAsync(search with { Number = 1, Method = Method.Rules }, CancellationToken.None);
 
         Assert.That(requests.Select(each => each.IsForecast), Is.EqualTo([true, false, false]));
         Assert.That(requests[1].Habits?.TickNs, Is.EqualTo(7));
-        Assert.That(first.Forecast, Is.SameAs(printed.Single()));
+        Assert.That(first.Forecast, Is.SameAs(forecast));
 
         Task<string?> StartAsync(Plan plan, RunDirectory files, CancellationToken interrupt)
         {

@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using System.Xml.Linq;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
+using RaftTorture.Engine.Methods;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Scenarios.Plans;
@@ -62,6 +64,66 @@ public class SuiteTests : ValidationFixture
                 return ScriptedPlayer.Valid(each);
             await Task.Delay(Timeout.Infinite, interrupt).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return new(each.Number, Validity.Unknown) { IsInterrupted = true };
+        }
+    }
+
+    [TestCase(1, 0, true)]
+    [TestCase(1, 30, false)]
+    [TestCase(0, 0, false)]
+    public async Task The_forecast_begins_beside_the_check_if_the_nodes_start_quickly_and_the_tests_wait_for_it(
+        int realTimeJobs, int surveySeconds, bool isEarly)
+    {
+        var directory = CampaignDirectory.At(Folder.FullName, new(PlanOf(null) with { IsQuick = true }, "", Shard.Whole));
+        var (events, hasChecked) = (new ConcurrentQueue<string>(), new TaskCompletionSource());
+        var run = new ValidationRun(directory, RunAsync)
+        {
+            RealTimeJobs = realTimeJobs,
+            Spent = TimeSpan.FromSeconds(surveySeconds),
+            ForecastAsync = ForecastAsync,
+            Forecasted = _ => events.Enqueue("shown"),
+        };
+
+        await run.RunAsync(CancellationToken.None).WaitAsync(Hang.Limit);
+
+        string[] first = isEarly ? ["forecast", "Check", "shown"] : ["Check", "forecast", "shown"];
+        Assert.That(events.Take(first.Length), Is.EqualTo(first));
+
+        async Task<Forecast> ForecastAsync(CancellationToken _)
+        {
+            events.Enqueue("forecast");
+            await hasChecked.Task;
+            return new();
+        }
+
+        Task<CaseResult> RunAsync(CampaignCase each, CancellationToken _)
+        {
+            events.Enqueue($"{each.Method}");
+            hasChecked.TrySetResult();
+            return Task.FromResult(ScriptedPlayer.Valid(each));
+        }
+    }
+
+    [Test]
+    public async Task An_unusable_cluster_ends_its_forecast_which_is_not_shown()
+    {
+        var directory = CampaignDirectory.At(Folder.FullName, new(PlanOf(null), "", Shard.Whole));
+        var (hasEnded, isShown) = (false, false);
+        var run = new ValidationRun(directory, (each, _) => Task.FromResult(MethodRun.LeftOut(each, "no start", isUnusable: true)))
+        {
+            RealTimeJobs = 1,
+            ForecastAsync = HangAsync,
+            Forecasted = _ => isShown = true,
+        };
+
+        await run.RunAsync(CancellationToken.None).WaitAsync(Hang.Limit);
+
+        Assert.That((hasEnded, isShown, run.SoFar.Validity), Is.EqualTo((true, false, Validity.Unknown)));
+
+        async Task<Forecast> HangAsync(CancellationToken interrupt)
+        {
+            await Task.Delay(Timeout.Infinite, interrupt).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            hasEnded = true;
+            return new();
         }
     }
 

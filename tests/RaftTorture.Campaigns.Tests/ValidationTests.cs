@@ -1,9 +1,11 @@
+using System.Text.Json;
 using System.Xml.Linq;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Methods;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
+using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Plans;
 
@@ -413,6 +415,33 @@ public class ValidationTests : ValidationFixture
         Assert.That(
             (result.Validity, result.IsHarnessFailure, result.Sentence),
             Is.EqualTo((Validity.Unknown, true, problem ?? "it left no result")));
+    }
+
+    [Test]
+    public async Task A_sweep_can_tell_whether_a_real_time_test_runs_beside_it()
+    {
+        var directory = CampaignDirectory.At(Folder.FullName, new(Campaign, "", Shard.Whole));
+        var subject = new ValidationSubject(new Plan { Seed = 1 }, system: null, plan => plan) { WhyNoLockstep = null };
+        var (runEnd, seen) = (new TaskCompletionSource<string?>(), new List<bool>());
+        var cases = new ValidationCases(subject, directory, StartAsync);
+        var rules = PassedCheck.Ran! with { Number = 1, Method = Method.Rules };
+
+        var run = cases.RunAsync(rules with { Number = 0, Method = Method.Run, TimeLimitSeconds = 5 }, CancellationToken.None);
+        await cases.RunAsync(rules, CancellationToken.None);
+        runEnd.SetResult(null);
+        await run;
+        await cases.RunAsync(rules with { Number = 2 }, CancellationToken.None);
+
+        Assert.That(seen, Is.EqualTo([true, false]));
+
+        Task<string?> StartAsync(Plan plan, RunDirectory files, CancellationToken interrupt)
+        {
+            var request = JsonSerializer.Deserialize<MethodRequest>(File.ReadAllText($"{files.Path}/method.json"), RunJson.Line)!;
+            if (!request.Case.IsSweep)
+                return runEnd.Task;
+            seen.Add(File.Exists(request.RealTimeMark));
+            return Task.FromResult<string?>(null);
+        }
     }
 
     [Test]

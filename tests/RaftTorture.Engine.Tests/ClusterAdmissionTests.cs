@@ -7,14 +7,14 @@ public sealed class ClusterAdmissionTests
 {
     private static readonly MachineCapacity TwoCores = new(2, 16L << 30);
 
-    [TestCase(0, 0, 4, Description = "not measured yet")]
-    [TestCase(0.05, 0.002, 4, Description = "like etcd")]
+    [TestCase(0, 0, 5, Description = "not measured yet")]
+    [TestCase(0.05, 0.002, 5, Description = "like etcd")]
     [TestCase(1.2, 0.004, 3, Description = "like DotNext")]
     [TestCase(10, 0.02, 3, Description = "like RabbitMQ")]
     public void Expensive_nodes_get_fewer_clusters(double startSeconds, double stepSeconds, int clusters) =>
         Assert.That(new ClusterAdmission(TwoCores, new(startSeconds, stepSeconds)).Limit(isBesideRuns: false), Is.EqualTo(clusters));
 
-    [TestCase(0.05, 4)]
+    [TestCase(0.05, 5)]
     [TestCase(2, 2)]
     public void The_search_leaves_room_for_a_real_time_test_of_expensive_nodes(double startSeconds, int clusters) =>
         Assert.That(new ClusterAdmission(TwoCores, new(startSeconds, 0.002)).Limit(isBesideRuns: true), Is.EqualTo(clusters));

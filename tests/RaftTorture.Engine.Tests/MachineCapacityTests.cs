@@ -4,8 +4,8 @@ namespace RaftTorture.Engine.Tests;
 
 public sealed class MachineCapacityTests
 {
-    [TestCase(2, 8, 4, 1)]
-    [TestCase(64, 256, 66, 32)]
+    [TestCase(2, 8, 5, 1)]
+    [TestCase(64, 256, 67, 32)]
     [TestCase(64, 12, 16, 4)]
     [TestCase(1, 0, 1, 1)]
     public void Clusters_are_limited_by_cores_and_by_memory(int cores, long gibibytes, int inLockstep, int runs)

@@ -8,6 +8,9 @@ public sealed record Forecast
     /// <summary>The suite counts the steps of each activity, tests it, and runs its tests of known bugs.</summary>
     private const int TestsPerActivity = 3;
 
+    /// <summary>How long the real-time tests and those of long uptime occupy the cores, even with fast nodes.</summary>
+    private const int FixedSeconds = 120;
+
     /// <summary>Why no test can run in lockstep; null if tests can.</summary>
     public string? WhyNoLockstep { get; init; }
 
@@ -36,10 +39,10 @@ public sealed record Forecast
 
     internal IEnumerable<Activity> Activities => Activity.All.ExceptBy(Untestable, activity => activity.Id);
 
-    /// <summary>How long the suite takes. Its real-time tests run beside those in lockstep, and are rarely the longer part.</summary>
-    internal double Minutes => Math.Ceiling((Seconds + (SecondsPerTest * (RuleTests + (TestsPerActivity * Activities.Count())))) / 60);
+    /// <summary>How long the suite takes.</summary>
+    internal double Minutes => Math.Ceiling((Seconds + FixedSeconds + (SecondsPerTest * Tests)) / 60);
 
-    private int RuleTests => Rules.Sum(rule => rule.Variants + rule.ExtraVariants.Length);
+    private int Tests => Rules.Sum(rule => rule.Variants + rule.ExtraVariants.Length) + (TestsPerActivity * Activities.Count());
 
     /// <summary>The text that <c>target check</c> and <c>validate</c> print.</summary>
     public IEnumerable<string> Lines(CampaignPlan plan) =>

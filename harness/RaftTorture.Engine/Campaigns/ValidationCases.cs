@@ -21,12 +21,16 @@ public sealed class ValidationCases(
 {
     private readonly ConcurrentDictionary<int, RunDirectory> _running = new();
     private readonly CaseFiles _files = new(Console.Error.WriteLine);
+    private readonly Lock _gate = new();
+    private int _realTimeTests;
 
     /// <summary>The calibration, which all sweeps use. A resumed validation may be on another machine, so it measures again.</summary>
     private SystemProfile? _profile, _baselineProfile;
 
     /// <summary>The forecast until the next sweep has recorded it.</summary>
     private Forecast? _forecast;
+
+    private string RealTimeMark => Path.Combine(directory.In("runs"), ".real-time");
 
     /// <summary>Creates the loop that runs the cases.</summary>
     /// <param name="forecasted">Receives the forecast. A retest makes none.</param>
@@ -39,7 +43,8 @@ public sealed class ValidationCases(
         return new(directory, RunAsync)
         {
             RealTimeJobs = Math.Min(byMachine, maxJobs - 1 ?? int.MaxValue),
-            ForecastAsync = plan.IsRetest ? null : interrupt => ForecastAsync(forecasted, interrupt),
+            ForecastAsync = plan.IsRetest ? null : ForecastAsync,
+            Forecasted = forecasted,
             Shrinker = shrinker,
             Spent = spent,
         };
@@ -89,7 +94,9 @@ public sealed class ValidationCases(
         var (watch, files) = (Stopwatch.StartNew(), RunDirectory.CreateNext(directory.In("runs"), RealCases.NameOf(each)));
         MethodRun.Prepare(files, plan, RequestFor(each, build));
         _running[each.Number] = files;
+        CountRealTimeTests(each.IsSweep ? 0 : 1);
         var problem = await startAsync(plan, files, interrupt);
+        CountRealTimeTests(each.IsSweep ? 0 : -1);
         _running.TryRemove(each.Number, out _);
 
         // What a sweep had found before its process failed still counts.
@@ -106,13 +113,22 @@ public sealed class ValidationCases(
         return (directory.WithOwnPaths(result, files.Path), report, files.Path);
     }
 
-    private async Task ForecastAsync(Action<Forecast> forecasted, CancellationToken interrupt)
+    private void CountRealTimeTests(int change)
+    {
+        using var scope = _gate.EnterScope();
+        _realTimeTests += change;
+        File.Delete(RealTimeMark);
+        if (_realTimeTests > 0)
+            File.OpenHandle(RealTimeMark, FileMode.CreateNew, FileAccess.Write).Dispose();
+    }
+
+    private async Task<Forecast> ForecastAsync(CancellationToken interrupt)
     {
         var files = RunDirectory.CreateNext(directory.In("runs"), "forecast");
-        _forecast = await ForecastRun.StartAsync(subject, directory.Identity.Plan, files, startAsync, maxJobs, interrupt);
+        var forecast = await ForecastRun.StartAsync(subject, directory.Identity.Plan, files, startAsync, maxJobs, interrupt);
         _profile = MethodRun.ReadReport(files)?.Habits;
-        if (!interrupt.IsCancellationRequested)
-            forecasted(_forecast);
+        _forecast = interrupt.IsCancellationRequested ? null : forecast;
+        return forecast;
     }
 
     private string? IdOf(CampaignCase each) =>
@@ -126,6 +142,7 @@ public sealed class ValidationCases(
         return new(each, maxJobs)
         {
             Build = IdOf(each),
+            RealTimeMark = RealTimeMark,
             Habits = each.IsOnBaseline ? _baselineProfile : _profile,
             TestedProfile = each.IsOnBaseline ? _profile : null,
             Baseline = older is null ? null : plan.Baseline! with { Version = older },

@@ -6,11 +6,13 @@ namespace RaftTorture.Engine.Campaigns;
 
 /// <summary>The loop of <c>validate</c> and <c>retest</c>: the suite and then the search, in lockstep and in real time.</summary>
 /// <remarks>Each worker retries its own case and triages its failures. The clock only ends the search, and enforces a hard limit.</remarks>
-/// <param name="runAsync">Runs one case.</param>
 public sealed class ValidationRun(CampaignDirectory directory, Func<CampaignCase, CancellationToken, Task<CaseResult>> runAsync)
 {
     /// <summary>With less time than this, shrinking a real-time test finds no plan.</summary>
     private static readonly TimeSpan MinShrinkTime = TimeSpan.FromSeconds(90);
+
+    /// <summary>If the survey took longer, the nodes start slowly, and a second cluster could make <c>target check</c> time out.</summary>
+    private static readonly TimeSpan QuickSurvey = TimeSpan.FromSeconds(15);
 
     private readonly Stopwatch _watch = Stopwatch.StartNew();
     private readonly Lock _gate = new();
@@ -31,8 +33,11 @@ public sealed class ValidationRun(CampaignDirectory directory, Func<CampaignCase
     /// <summary>How many real-time tests run beside those in lockstep; 0 if the two take turns.</summary>
     public int RealTimeJobs { get; init; }
 
-    /// <summary>Runs after <c>target check</c>, while nothing else does; null for nothing.</summary>
-    public Func<CancellationToken, Task>? ForecastAsync { get; init; }
+    /// <summary>Makes the forecast, which every test waits for; null for none.</summary>
+    public Func<CancellationToken, Task<Forecast>>? ForecastAsync { get; init; }
+
+    /// <summary>Receives the forecast, unless <c>target check</c> has shown that the cluster is unusable.</summary>
+    public Action<Forecast> Forecasted { get; init; } = _ => { };
 
     /// <summary>Shrinks the findings of real-time tests; null if that is not possible.</summary>
     public ICaseRunner? Shrinker { get; init; }
@@ -76,16 +81,38 @@ public sealed class ValidationRun(CampaignDirectory directory, Func<CampaignCase
         if (!Plan.RunsToEnd)
             end.CancelAfter(TimeSpan.FromTicks(Math.Max(0, TimeLeft.Ticks)));
 
-        await RunAllAsync(Suite.Check());
-        if (SoFar.Coverage.FailedCheck is null)
+        if (await CheckAndForecastAsync())
         {
-            if (ForecastAsync is not null && !stop.IsCancellationRequested)
-                await ForecastAsync(stop.Token);
             await (RealTimeJobs > 0 && !Plan.IsRetest ? RunSideBySideAsync() : RunInTurnAsync());
             await RunAllAsync(Suite.Repeats());
         }
 
         return !interrupt.IsCancellationRequested && directory.Trouble is null;
+    }
+
+    /// <summary>Runs the two side by side if it can. The forecast gets a head start, because it first measures what a node costs.</summary>
+    /// <returns>False if the cluster is unusable.</returns>
+    private async Task<bool> CheckAndForecastAsync()
+    {
+        using var wanted = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+        var forecasting = RealTimeJobs > 0 && Spent < QuickSurvey ? ForecastAsync?.Invoke(wanted.Token) : null;
+        try
+        {
+            if (forecasting is not null)
+                await forecasting.EndsWithinAsync(Spent);
+            await RunAllAsync(Suite.Check());
+            if (SoFar.Coverage.FailedCheck is not null)
+                return false;
+            forecasting ??= wanted.IsCancellationRequested ? null : ForecastAsync?.Invoke(wanted.Token);
+            if (forecasting is not null && await forecasting is var forecast && !wanted.IsCancellationRequested)
+                Forecasted(forecast);
+            return true;
+        }
+        finally
+        {
+            await wanted.CancelAsync();
+            await (forecasting ?? Task.CompletedTask);
+        }
     }
 
     private Task RunSideBySideAsync()

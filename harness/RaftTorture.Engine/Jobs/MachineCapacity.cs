@@ -12,11 +12,10 @@ internal sealed record MachineCapacity(int Cores, long AvailableBytes)
     /// <summary>An estimate for the nodes alone, because clusters in lockstep share one harness process.</summary>
     private const long BytesPerLockstepCluster = 512L << 20;
 
-    public int LockstepClusters => Limit(Cores + 2, AvailableBytes * 2 / 3 / BytesPerLockstepCluster);
+    public int LockstepClusters => Limit(Cores + 3, AvailableBytes * 2 / 3 / BytesPerLockstepCluster);
 
     public int RunsBesideLockstep => Limit(Cores / 2, AvailableBytes / 3 / BytesPerRun);
 
-    /// <summary>Reads what this machine has now.</summary>
     public static MachineCapacity Read() => Parse(Environment.ProcessorCount, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, ReadLines);
 
     /// <param name="limitBytes">The runtime's limit, which ignores the memory that is in use.</param>

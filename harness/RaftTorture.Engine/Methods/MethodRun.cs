@@ -192,6 +192,7 @@ public sealed class MethodRun
         double? firstFailure = null;
         (sweep.Jobs, sweep.Case, sweep.Profile) = (_request.Jobs, Case, _request.Habits ?? new());
         (sweep.Changed, sweep.ClusterEnded, sweep.TestedProfile) = (Report, NoteFiles, _request.TestedProfile);
+        sweep.IsBesideRuns = () => File.Exists(_request.RealTimeMark);
         if (_request.Baseline is { } older)
         {
             sweep.Baseline = ResolvedPlan.Resolve(template.Plan with { System = older.Version }, PlanOrigin.File);
@@ -302,6 +303,9 @@ internal sealed record MethodRequest(CampaignCase Case, int? Jobs)
 
     /// <summary>Whether it reports the files that its nodes read. Only the tracer of lockstep sees them.</summary>
     public bool LogsFiles { get; init; }
+
+    /// <summary>A file that exists while a real-time test runs, for which a sweep must leave room; null if none will.</summary>
+    public string? RealTimeMark { get; init; }
 
     /// <summary>Whether it only starts the nodes, for a <see cref="BuildSurvey"/>.</summary>
     public bool IsSurvey { get; init; }

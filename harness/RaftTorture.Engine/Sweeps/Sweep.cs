@@ -50,7 +50,7 @@ public abstract class Sweep
     {
         Template = template;
         _directory = new(CreateDirectory);
-        _admission = new(() => Jobs ?? Clusters.Limit(isBesideRuns: Case is not null));
+        _admission = new(() => Jobs ?? Clusters.Limit(IsBesideRuns()));
     }
 
     /// <summary>How many trials run at once, up to 256. Null derives it from the cores, the memory and the cost of a cluster.</summary>
@@ -64,6 +64,9 @@ public abstract class Sweep
 
     /// <summary>Its case of a validation, which says what is known already; null if this sweep runs alone.</summary>
     internal CampaignCase? Case { get; set; }
+
+    /// <summary>Returns whether a real-time test shares the machine now.</summary>
+    internal Func<bool> IsBesideRuns { get; set; } = () => false;
 
     /// <summary>The older build with which a search compares its failures; null for none.</summary>
     internal ResolvedPlan? Baseline { get; set; }
