@@ -42,6 +42,25 @@ public class BaselineTests : ValidationFixture
         Assert.That(outcome.Findings.Single().Baseline!.Status, Is.EqualTo(status));
     }
 
+    [TestCase(true, true, 0)]
+    [TestCase(true, false, 12)]
+    [TestCase(false, true, 12)]
+    public async Task A_quick_validation_compares_no_real_time_failure_once_it_has_a_regression(bool isQuick, bool failsCheck, int replays)
+    {
+        Campaign = Campaign with { IsQuick = isQuick };
+
+        var outcome = await PlayAsync(each => each switch
+        {
+            { IsOnBaseline: true } => null,
+            { Method: Method.Check } when failsCheck => Found(each, Seen("applied-twice")),
+            { Method: Method.Run, Seed: 1 } => Found(each, Seen("stale-read")),
+            _ => null,
+        });
+
+        Assert.That(Played.Count(each => each is { IsComparison: true, Method: Method.Run }), Is.EqualTo(replays));
+        Assert.That((outcome.Findings.Count, outcome.Validity), Is.EqualTo((failsCheck ? 2 : 1, Validity.Invalid)));
+    }
+
     [TestCase("stale-read", BaselineStatus.Regression)]
     [TestCase("crash-sigsegv", BaselineStatus.Regression)]
     [TestCase("crash-panic-closed-in-append", BaselineStatus.Open)]

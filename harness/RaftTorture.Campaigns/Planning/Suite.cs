@@ -131,8 +131,11 @@ internal sealed class Suite(Func<ValidationSummary> summarize)
 
         string? NextBuild(Reproducer test) => SoFar.Replays.NextBuild(test.Test, test.Id, isDuplicate: decided.Contains(test.Id));
 
-        bool NeedsAnswer(Reproducer test) =>
-            SoFar.WhyExpected(test.Id) is null && !SoFar.Findings.Any(finding => finding.Id == test.Id && finding.IsBlamed);
+        bool NeedsAnswer(Reproducer test) => SoFar.WhyExpected(test.Id) is null && !IsTooSlow(test)
+            && !SoFar.Findings.Any(finding => finding.Id == test.Id && finding.IsBlamed);
+
+        // Pairs of real-time tests can take an hour, and cannot change the verdict once there is a regression.
+        bool IsTooSlow(Reproducer test) => Plan.IsQuick && test.Method == Method.Run && SoFar.HasBlamed;
     }
 
     /// <summary>Lists the new findings that only real-time tests have hit.</summary>
