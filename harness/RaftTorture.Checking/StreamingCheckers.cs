@@ -6,7 +6,6 @@ namespace RaftTorture.Checking.Streaming;
 /// <summary>Checkers that can run during a test. Histories of other objects are checked at the end.</summary>
 public static class StreamingCheckers
 {
-    /// <summary>The checker name in all their verdicts.</summary>
     public const string VerdictName = StreamingChecker.VerdictName;
 
     /// <summary>Registers with <c>read</c>, <c>write</c> and <c>cas</c>, one per key, where each value is written once.</summary>

@@ -7,7 +7,6 @@ internal class Flag<T> : Option<T>
     public Flag(string name, string? value, string description, params string[] aliases)
         : base(name, aliases) => (HelpName, Description) = (value, description);
 
-    /// <summary>The only values that it accepts.</summary>
     public IEnumerable<string> Choices { init => AcceptOnlyFromAmong([.. value]); }
 }
 

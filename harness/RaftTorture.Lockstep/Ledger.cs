@@ -44,7 +44,6 @@ public sealed class Ledger
     /// <summary>The inconclusive trials that have not passed or failed since.</summary>
     public IEnumerable<TestResult> Inconclusive => _bySubject.SelectMany(same => InconclusiveOf(same.Key));
 
-    /// <summary>Whether any subject is decided.</summary>
     public bool HasDecidedSubject => _bySubject.Any(same => IsDecided(same.Key));
 
     /// <summary>Whether there are subjects, and each of them lacks a prerequisite.</summary>

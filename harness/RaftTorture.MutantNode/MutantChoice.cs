@@ -5,8 +5,6 @@ using RaftTorture.Replica;
 namespace RaftTorture.MutantNode;
 
 /// <summary>Selects the mutant of this node from the command line or, if another program controls the command line, from the environment.</summary>
-/// <param name="Hooks">The hooks of the node.</param>
-/// <param name="NodeArguments">The remaining arguments, for the node.</param>
 internal sealed record MutantChoice(NodeHooks Hooks, IReadOnlyList<string> NodeArguments)
 {
     private const string Variable = "RAFTTORTURE_MUTANT";

@@ -1,3 +1,4 @@
+global using System.Text;
 global using RaftTorture.Checking.Checkers;
 global using RaftTorture.Reporting.Markup;
 global using RaftTorture.Reporting.Summaries;

@@ -1,4 +1,6 @@
 global using System.Collections.Immutable;
+global using System.Globalization;
+global using System.Text;
 global using System.Text.RegularExpressions;
 global using RaftTorture.Checking.Histories;
 global using RaftTorture.Running.Clusters;

@@ -10,7 +10,6 @@ namespace RaftTorture.Systems;
 /// <remarks>Worlds know systems only through this interface. Systems know worlds only as addresses of nodes.</remarks>
 public interface ISystem
 {
-    /// <summary>The name for users.</summary>
     string Name { get; }
 
     /// <summary>The port on which nodes communicate with each other, the same on each node's address.</summary>
@@ -189,7 +188,6 @@ public interface ISystem
     /// Creates a client for one process. It should stay with its node, because only the clients of a partitioned leader can observe stale
     /// reads.
     /// </summary>
-    /// <param name="process">The process of the history.</param>
     /// <param name="node">The node to contact first.</param>
     IClient OpenClient(ProcessId process, string node, IReadOnlyList<NodeEndpoint> all);
 }

@@ -130,7 +130,6 @@ public static class SystemCatalog
 }
 
 /// <summary>A system with C# code of its own, whose program the user can choose.</summary>
-/// <param name="Name">The name for <c>--system</c>.</param>
 /// <param name="Program">The program that runs by default.</param>
 /// <param name="Hint">How to install it.</param>
 /// <param name="Make">Creates the system with a program.</param>

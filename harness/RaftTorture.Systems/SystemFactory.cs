@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Text;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
@@ -9,13 +8,11 @@ using RaftTorture.Systems.Described;
 namespace RaftTorture.Systems;
 
 /// <summary>A system that a plan can name.</summary>
-/// <param name="Name">The name for <c>--system</c>.</param>
 /// <param name="Make">Creates the system for a run. Also called once before the run, only to query its properties.</param>
 public sealed record SystemFactory(string Name, Func<SystemContext, ISystem> Make)
 {
     internal const int DefaultDiskSizeMib = 512;
 
-    /// <summary>The available options.</summary>
     public ImmutableArray<SystemOption> Options { get; init; } = [];
 
     /// <summary>The trace file that nodes write, relative to their data directory; null if they write none.</summary>
@@ -67,11 +64,9 @@ public sealed record SystemFactory(string Name, Func<SystemContext, ISystem> Mak
     internal Expectations? Expected { get; init; }
 
     /// <summary>A hash of its <see cref="Files"/>, followed by that of its second version if it has one.</summary>
-    /// <param name="images">The ids of its images.</param>
     internal string Fingerprint(Plan plan, IEnumerable<string> images) =>
         Combine(Files(plan).Select(Systems.Installation.HashOf).Concat(images)) + Other?.Fingerprint(plan, []);
 
-    /// <summary>One hash of several.</summary>
     internal static string Combine(IEnumerable<string?> hashes) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(' ', hashes))))[..16];
 

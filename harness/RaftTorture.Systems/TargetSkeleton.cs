@@ -1,4 +1,4 @@
-using System.Reflection;
+using RaftTorture.Scenarios;
 
 namespace RaftTorture.Systems;
 
@@ -24,10 +24,5 @@ public static class TargetSkeleton
         : ShippedFiles.Systems.Contains(system) ? File.ReadAllText(ShippedFiles.TargetOf(system))
         : throw new PlanException($"no target file is shipped for '{system}': choose one of {string.Join(", ", Systems)}");
 
-    private static string Resource(string name)
-    {
-        using var resource = Assembly.GetExecutingAssembly().GetManifestResourceStream($"Systems.{name}.yaml")!;
-        using var reader = new StreamReader(resource);
-        return reader.ReadToEnd();
-    }
+    private static string Resource(string name) => typeof(TargetSkeleton).Assembly.ReadText($"Systems.{name}.yaml");
 }

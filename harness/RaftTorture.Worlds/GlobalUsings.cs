@@ -1,5 +1,7 @@
+global using System.Collections.Concurrent;
 global using System.Collections.Immutable;
 global using System.Diagnostics;
+global using System.Net;
 global using RaftTorture.Linux;
 global using RaftTorture.Linux.Processes;
 global using RaftTorture.Running;

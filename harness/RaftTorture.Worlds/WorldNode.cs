@@ -63,7 +63,6 @@ internal sealed class WorldNode : INode, IDisposable
     /// <inheritdoc cref="Api"/>
     public IAdminApi Admin => Operated.AdminOf(Endpoint, _all);
 
-    /// <summary>The last process that became ready.</summary>
     public INodeProcess? LastReady { get; private set; }
 
     private IOperatedSystem Operated =>

@@ -52,7 +52,6 @@ public closed record KvCommand
 }
 
 /// <summary>One condition of a transaction: compares a key's value with a target.</summary>
-/// <param name="Key">The key.</param>
 /// <param name="Relation">The required relation between value and target.</param>
 /// <param name="Target">
 /// A text, or null for absence. Absence is equal only to an absent key, and neither less nor greater than anything.

@@ -48,7 +48,6 @@ public sealed class KvMachine
     /// <summary>Applies a committed command. A command in a session is executed once; retries get the stored reply.</summary>
     /// <param name="index">Index of the log entry.</param>
     /// <param name="timeMs">The leader's timestamp in the entry. Log time never decreases, whatever a leader's clock says.</param>
-    /// <param name="command">The command in the entry.</param>
     public KvResult Apply(long index, long timeMs, LogCommand command)
     {
         TimeMs = Math.Max(TimeMs, timeMs);

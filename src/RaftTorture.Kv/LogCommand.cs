@@ -13,9 +13,7 @@ public closed record LogCommand
     public sealed record OpenSession(long TtlMs) : LogCommand;
 
     /// <summary>A command that is applied at most once per session and sequence number.</summary>
-    /// <param name="Session">The session's number.</param>
     /// <param name="Sequence">Starts at 1 and increases by one with each new command. A retry uses the same number.</param>
-    /// <param name="Command">The command.</param>
     public sealed record InSession(long Session, long Sequence, KvCommand Command) : LogCommand;
 
     /// <summary>Closes a session before it expires.</summary>

@@ -6,7 +6,6 @@ namespace RaftTorture.Node;
 /// <summary>
 /// The only thread that uses the replica. It takes the input that has arrived, handles it as one batch, and publishes the new state.
 /// </summary>
-/// <param name="replica">The replica to run.</param>
 /// <param name="inbox">The source of its input.</param>
 /// <param name="applyDelayMs">For tests: extra time for each batch that applies an entry, to simulate a slow machine.</param>
 /// <param name="trace">Written out after each batch; null if tracing is off.</param>

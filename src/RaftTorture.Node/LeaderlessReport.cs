@@ -3,7 +3,6 @@ using System.Collections.Immutable;
 namespace RaftTorture.Node;
 
 /// <summary>Tells the operator why a node has no leader, once it has had none for longer than an election takes.</summary>
-/// <param name="self">The node.</param>
 /// <param name="log">Receives the explanation, once for each period without a leader.</param>
 internal sealed class LeaderlessReport(NodeId self, Action<string> log)
 {
@@ -15,7 +14,6 @@ internal sealed class LeaderlessReport(NodeId self, Action<string> log)
     public string? Problem { get; private set; }
 
     /// <param name="leader">The leader that the node knows.</param>
-    /// <param name="configuration">The current configuration.</param>
     /// <param name="connected">The peers that are connected to this node.</param>
     /// <param name="nowMs">The time, in milliseconds.</param>
     public void Update(NodeId? leader, Configuration configuration, IEnumerable<NodeId> connected, long nowMs)

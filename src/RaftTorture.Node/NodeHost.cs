@@ -86,7 +86,6 @@ public sealed record NodeHooks
     /// <summary>The replaceable parts of its replica.</summary>
     public ReplicaHooks Replica { get; init; } = ReplicaHooks.None;
 
-    /// <summary>The rules for its connections to peers.</summary>
     public PeerRules Peers { get; init; } = PeerRules.AsWritten;
 
     /// <summary>The monotonic clock for elections and leases, in milliseconds. Only differences matter.</summary>

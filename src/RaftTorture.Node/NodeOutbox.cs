@@ -23,7 +23,6 @@ internal sealed class NodeOutbox(NodeId self, PeerLinks links, RateLimitedLog lo
     /// </summary>
     public long LeaderChanges => Interlocked.Read(ref _leaderChanges);
 
-    /// <summary>The current configuration.</summary>
     public Configuration Configuration => _configuration;
 
     public void Send(Message message)

@@ -63,7 +63,6 @@ public sealed class Configuration : IEquatable<Configuration>
 }
 
 /// <summary>A member of a configuration.</summary>
-/// <param name="Id">The server.</param>
 /// <param name="IsVoter">Whether the member counts in elections and commitment. A learner only receives the log (thesis 4.2.1).</param>
 /// <param name="JoinedAt">
 /// Index of the entry that added the member; 0 for a founding member. It changes if a server is removed and added again, and the server may
@@ -135,10 +134,8 @@ internal sealed class ConfigurationHistory
             Append(entry);
     }
 
-    /// <summary>The configuration in effect.</summary>
     public Configuration Current => _known[^1].Configuration;
 
-    /// <summary>The log index of the configuration in effect.</summary>
     public LogIndex CurrentIndex => _known[^1].Index;
 
     /// <summary>The configuration that was in effect at an index. The index must not lie before the snapshot.</summary>
@@ -165,7 +162,6 @@ internal sealed class ConfigurationHistory
             _known.Add((entry.Index, ConfigurationCodec.Decode(entry.Payload.Span)));
     }
 
-    /// <summary>Removes the configurations at and after an index.</summary>
     public void TruncateFrom(LogIndex first) => _known.RemoveAll(each => _rules.FallsWith(each.Index, first));
 
     /// <summary>Drops the configurations that a snapshot replaces.</summary>

@@ -34,7 +34,6 @@ public closed record Effect
     }
 
     /// <summary>Answer the read from a state machine that has applied at least this index.</summary>
-    /// <param name="ReadId">Id of the read.</param>
     /// <param name="ReadIndex">The index that must be applied first.</param>
     /// <param name="LeaseEndMs">
     /// When the lease ends, on this server's clock, if the read relies on one. Read the state first, then check the clock. If the lease has
@@ -52,12 +51,10 @@ public closed record Effect
     public sealed record Configured(Configuration Configuration) : Effect;
 
     /// <summary>A leadership transfer ended.</summary>
-    /// <param name="RequestId">Id of the request.</param>
     /// <param name="Problem">Why this server is still leader; null if it no longer is.</param>
     public sealed record TransferEnded(long RequestId, string? Problem) : Effect;
 
     /// <summary>A follower lacks entries that it had acknowledged to this leader. Warn the operator.</summary>
-    /// <param name="Follower">The follower.</param>
     /// <param name="Acknowledged">The last entry that it had acknowledged.</param>
     /// <param name="Held">The last entry that it may still hold.</param>
     public sealed record DataLost(NodeId Follower, LogIndex Acknowledged, LogIndex Held) : Effect;
@@ -83,7 +80,6 @@ public closed record Effect
     public sealed record StoreSnapshot(Message.InstallSnapshot Piece) : Effect;
 
     /// <summary>Replace the state machine's state, and the log up to the snapshot's last index, with the received snapshot.</summary>
-    /// <param name="Snapshot">The received snapshot.</param>
     /// <param name="KeepsLog">
     /// Whether the log holds the snapshot's last entry. If so, the entries after it stay; if not, the whole log is discarded (section 7).
     /// </param>

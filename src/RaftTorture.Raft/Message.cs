@@ -67,7 +67,6 @@ public closed record Message
     /// <param name="Snapshot">The last log position that the snapshot covers.</param>
     /// <param name="Offset">Position of the chunk in the file, in bytes.</param>
     /// <param name="Data">The bytes of the chunk.</param>
-    /// <param name="IsLast">Whether this is the last chunk.</param>
     public sealed record InstallSnapshot(long Stream, LogPosition Snapshot, long Offset, ReadOnlyMemory<byte> Data, bool IsLast) : Message;
 
     /// <summary>
@@ -85,7 +84,6 @@ public closed record Message
     /// <param name="ReadId">Chosen by the follower and never reused, not even after a restart.</param>
     public sealed record ReadIndexRequest(long ReadId) : Message;
 
-    /// <param name="ReadId">The id from the request.</param>
     /// <param name="Index">The read may be served once this index is applied. Null: the sender is not the leader.</param>
     public sealed record ReadIndexReply(long ReadId, LogIndex? Index) : Message;
 }

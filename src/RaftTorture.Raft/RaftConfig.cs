@@ -35,7 +35,6 @@ public sealed record RaftConfig
 
     public int HeartbeatMs { get; init; } = 50;
 
-    /// <summary>Maximum number of entries in one AppendEntries.</summary>
     public int MaxEntriesPerAppend { get; init; } = 512;
 
     /// <summary>Maximum payload bytes in one AppendEntries, so that it fits in a frame. A larger entry is sent alone.</summary>
@@ -88,7 +87,6 @@ public sealed record RaftConfig
     /// <summary>The number of entries that stay in the log although a snapshot covers them, for followers that lag a little.</summary>
     public int EntriesKept { get; init; } = 5_000;
 
-    /// <summary>Bytes in one chunk of a snapshot transfer.</summary>
     public int SnapshotChunkBytes { get; init; } = 256 * 1024;
 
     /// <summary>

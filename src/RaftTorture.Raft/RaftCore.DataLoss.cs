@@ -27,7 +27,6 @@ public sealed partial class RaftCore
             leaderState.Reads.StartRound(NowMs);
     }
 
-    /// <param name="leaderState">The state of this leader.</param>
     /// <param name="follower">Its progress, which is replaced by one without acknowledgements.</param>
     /// <param name="held">The last entry that it may still hold.</param>
     private void OnDataLost(LeaderState leaderState, ref Progress follower, LogIndex held)

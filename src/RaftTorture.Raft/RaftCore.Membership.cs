@@ -29,7 +29,6 @@ public sealed partial class RaftCore
             AppendConfiguration(leaderState, next, proposalId);
     }
 
-    /// <param name="leaderState">The state of this leader.</param>
     /// <param name="next">The new configuration.</param>
     /// <param name="proposalId">The operator's request; null if nobody asked.</param>
     private void AppendConfiguration(LeaderState leaderState, Configuration next, long? proposalId)

@@ -9,7 +9,6 @@ namespace RaftTorture.Raft;
 /// </remarks>
 public class RaftRules
 {
-    /// <summary>The rules of the paper.</summary>
     public static readonly RaftRules Paper = new();
 
     /// <summary>A quorum is a majority of the whole cluster, including the leader (section 5.2).</summary>
@@ -44,7 +43,6 @@ public class RaftRules
     public virtual bool PutsOffElection(bool isGranted, bool isPreVote) => isGranted && !isPreVote;
 
     /// <summary>A candidate that hears from a leader of its own term becomes a follower (section 5.2).</summary>
-    /// <param name="role">Role of this server.</param>
     public virtual bool YieldsToLeader(Role role) => true;
 
     /// <summary>
@@ -134,7 +132,6 @@ public class RaftRules
 
     /// <summary>Committing an entry of the leader's own term also commits all earlier entries (section 5.4.2).</summary>
     /// <param name="oldestTerm">Term of the first uncommitted entry.</param>
-    /// <param name="currentTerm">Term of the leader.</param>
     public virtual bool BringsOlderAlong(Term oldestTerm, Term currentTerm) => true;
 
     /// <summary>The commit index only increases (Figure 2).</summary>
@@ -153,7 +150,6 @@ public class RaftRules
     /// A follower commits what the leader has committed, but only as far as its log is known to match the leader's (Figure 2).
     /// </summary>
     /// <param name="commit">Commit index of this server.</param>
-    /// <param name="leaderCommit">Commit index of the leader.</param>
     /// <param name="lastVerified">The last entry that this request has shown to match.</param>
     /// <param name="last">The last entry in this log.</param>
     public virtual LogIndex FollowerCommit(LogIndex commit, LogIndex leaderCommit, LogIndex lastVerified, LogIndex last) =>

@@ -13,7 +13,6 @@ public sealed record Batch(IReadOnlyList<Received> Messages, IReadOnlyList<Clien
 }
 
 /// <summary>A peer has connected, or its last connection with this disk id has closed.</summary>
-/// <param name="Peer">The peer.</param>
 /// <param name="Incarnation">The id of its data directory.</param>
 public readonly record struct Greeted(NodeId Peer, Incarnation Incarnation)
 {
@@ -22,7 +21,6 @@ public readonly record struct Greeted(NodeId Peer, Incarnation Incarnation)
 }
 
 /// <summary>A received message.</summary>
-/// <param name="Message">The message.</param>
 /// <param name="Incarnation">The id of the sender's data directory, as announced when it connected.</param>
 public readonly record struct Received(Message Message, Incarnation Incarnation);
 
@@ -32,7 +30,6 @@ public closed record ClientRequest(long Id)
     /// <summary>A linearizable read. It is served by the leader and not logged.</summary>
     public sealed record Read(long Id, string Key) : ClientRequest(Id);
 
-    /// <summary>A command for the log.</summary>
     public sealed record Write(long Id, LogCommand Command) : ClientRequest(Id);
 
     /// <summary>An operator asks for a leadership transfer to <paramref name="Target"/>; null lets the leader choose.</summary>

@@ -15,7 +15,6 @@ public interface IReplicaObserver
     /// <summary>Everything written so far has been flushed.</summary>
     void Flushed();
 
-    /// <summary>The message is about to be sent.</summary>
     void Sent(Message message);
 
     /// <summary>The state machine has reached this index, by applying an entry or loading a snapshot.</summary>

@@ -147,7 +147,6 @@ internal sealed class PendingRequests(ReplicaRules rules)
     public long? TakeProposal(LogIndex index, Term term) =>
         _proposals.TryGetValue(index, out var open) && rules.IsSameEntry(open.Term, term) && _proposals.Remove(index) ? open.RequestId : null;
 
-    /// <summary>The key that a read asks for.</summary>
     public string KeyOf(long requestId) => _readKeys[requestId];
 
     public void TakeRead(long requestId)

@@ -59,7 +59,6 @@ public sealed partial class RaftReplica
 
     public LogIndex LastIndex => _core.LastIndex;
 
-    /// <summary>The first index that the log holds.</summary>
     public LogIndex FirstIndex => _core.LogStart.Index.Next;
 
     /// <summary>The last index that the latest snapshot covers; 0 if there is none.</summary>
@@ -68,7 +67,6 @@ public sealed partial class RaftReplica
     /// <inheritdoc cref="RaftCore.SnapshotTo"/>
     public ImmutableArray<NodeId> SnapshotTo => _core.SnapshotTo;
 
-    /// <summary>The current configuration.</summary>
     public Configuration Configuration => _core.Configuration;
 
     /// <summary>The peers that are connected to this replica. Not a copy.</summary>

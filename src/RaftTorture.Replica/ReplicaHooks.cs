@@ -9,7 +9,6 @@ public sealed record ReplicaHooks
 {
     public static readonly ReplicaHooks None = new();
 
-    /// <summary>The protocol rules of the Raft paper.</summary>
     public RaftRules Rules { get; init; } = RaftRules.Paper;
 
     /// <summary>The rules outside the protocol: state machine, snapshots, client answers and disk ids.</summary>

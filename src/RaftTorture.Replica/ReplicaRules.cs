@@ -15,11 +15,8 @@ public class ReplicaRules
     /// <summary>
     /// The effect of a committed command depends only on the log, and a command in a session is applied once (section 8, thesis 6.3).
     /// </summary>
-    /// <param name="machine">The state machine.</param>
-    /// <param name="index">Index of the entry.</param>
     /// <param name="timeMs">The leader's timestamp in the entry, in log time.</param>
     /// <param name="nowMs">This server's own clock. It differs between servers, so the result must not depend on it.</param>
-    /// <param name="command">The command in the entry.</param>
     public virtual KvResult Apply(KvMachine machine, LogIndex index, long timeMs, long nowMs, LogCommand command) =>
         machine.Apply(index.Value, timeMs, command);
 
@@ -34,8 +31,6 @@ public class ReplicaRules
     }
 
     /// <summary>Loading a snapshot restores the whole state, including sessions (thesis 6.3).</summary>
-    /// <param name="blocks">The blocks of the snapshot.</param>
-    /// <param name="lastIndex">The last index that it covers.</param>
     public virtual KvMachine Restore(IEnumerable<ReadOnlyMemory<byte>> blocks, LogIndex lastIndex) => KvMachine.Restore(blocks);
 
     /// <summary>

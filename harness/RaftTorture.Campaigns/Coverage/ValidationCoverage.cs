@@ -12,7 +12,6 @@ internal sealed class ValidationCoverage(CampaignPlan plan, Shard part, ILookup<
 
     public ILookup<Method, CaseResult> Results => results;
 
-    /// <summary>How many tests of the given methods have passed.</summary>
     public int PassedTests(params Method[] methods) =>
         methods.SelectMany(method => ledger[method].Entries).Where(entry => entry.Outcome is TrialOutcome.Passed).Sum(entry => entry.Count);
 

@@ -8,7 +8,6 @@ public sealed record Shard(int Index, int Count)
 {
     public static readonly Shard Whole = new(1, 1);
 
-    /// <summary>The names of its rules.</summary>
     internal IEnumerable<string> Rules => Share([.. Rule.All.Select(rule => rule.Name)]);
 
     /// <summary>The ids of its activities. Each shard counts the steps of its own, so no fault class is in two of them.</summary>
@@ -20,10 +19,8 @@ public sealed record Shard(int Index, int Count)
     /// <summary>The ids of all activities whose fault classes it covers.</summary>
     internal IEnumerable<string> SearchedActivities => Activities.Concat(OptionalActivities.Select(activity => activity.Id));
 
-    /// <summary>Whether this shard runs a case of a campaign.</summary>
     public bool Has(CampaignCase each) => each.Turn % Count == Index - 1;
 
-    /// <summary>The names of its operation tests.</summary>
     internal IEnumerable<string> Operations => OperationTest.Names.Where((_, n) => n % Count == Index - 1);
 
     /// <summary>Returns the findings that it replays. Those with the same test stay together.</summary>

@@ -21,7 +21,6 @@ public enum FindingTrend
 
 /// <summary>A finding over all campaigns of a trend.</summary>
 /// <param name="Signature">Its <see cref="Finding.Id"/>.</param>
-/// <param name="Campaigns">The number of campaigns that found it.</param>
 public sealed record FindingLife(
     string System, string Signature, FindingTrend Stage, DateTimeOffset FirstSeen, DateTimeOffset LastSeen, int Campaigns)
 {

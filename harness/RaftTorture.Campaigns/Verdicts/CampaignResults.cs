@@ -43,7 +43,6 @@ public sealed record CampaignResults(
         };
     }
 
-    /// <summary>The result of each case, by its number.</summary>
     internal IReadOnlyDictionary<int, CaseResult> Verdicts() => Results.GroupBy(result => result.Case)
         .ToDictionary(same => same.Key, same => same.MaxBy(result => (!result.HasOnlyBegun, result.Validity))!);
 }
@@ -61,7 +60,6 @@ public sealed record CaseResult(int Case, Validity Validity)
     /// <summary>The situations of a paced run; null for any other.</summary>
     public IReadOnlyList<SituationCoverage>? Coverage { get; init; }
 
-    /// <summary>What happened, in one sentence.</summary>
     public string Sentence { get; init; } = "";
 
     /// <summary>Whether the harness failed or the cluster did not start. Such a run says nothing about the system.</summary>
@@ -182,7 +180,6 @@ public sealed record CaseResult(int Case, Validity Validity)
 }
 
 /// <summary>A failure after shrinking.</summary>
-/// <param name="Case">The number of the case that was shrunk.</param>
 /// <param name="Size">The number of events or faults that are left, in words.</param>
 /// <param name="IsSmallest">False if the time was up while more could perhaps be removed.</param>
 /// <param name="Lines">The run, described step by step; a real run in one sentence.</param>

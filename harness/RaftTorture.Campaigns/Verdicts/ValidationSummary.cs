@@ -94,7 +94,6 @@ public sealed record ValidationSummary : CampaignSummary
 
     internal IReadOnlyList<Reproducer> Known => Plan.Known ?? [];
 
-    /// <summary>The known findings that this shard replays.</summary>
     internal IReadOnlyList<Reproducer> Replayed => field ??= [.. Shard.ShareOf(Known)];
 
     /// <summary>The known findings of this very build that were not hit again. Without a change, nothing can have fixed them.</summary>

@@ -36,7 +36,6 @@ internal closed record SearchResult
         public IReadOnlyList<int> Suspects => Contradiction.Count == 0 && Culprit is { } culprit ? [culprit] : Contradiction;
     }
 
-    /// <summary>The search reached a limit.</summary>
     public sealed record Undecided(SearchLimit Limit) : SearchResult
     {
         /// <summary>The part of the history up to this number of completions was shown to be linearizable.</summary>

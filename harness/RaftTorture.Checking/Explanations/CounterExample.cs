@@ -79,7 +79,6 @@ internal sealed record CounterExample(Call Culprit, IReadOnlyList<Call> Core, bo
     }
 
     /// <summary>Explains the counterexample, if there is time and the core is small enough.</summary>
-    /// <param name="calls">All calls of the object.</param>
     /// <param name="explain">Returns the violation with its reason for the calls, or null.</param>
     public Violation? InTime(IReadOnlyList<Call> calls, Func<bool> isExpired, Func<IReadOnlyList<Call>, Violation?> explain)
     {

@@ -18,7 +18,6 @@ internal static class LostWriteEvidence
     /// </param>
     /// <param name="others">Other operations that missed the write. No operation saw it after the culprit.</param>
     /// <param name="isReplaced">Whether a later write overwrote it. The history then cannot show whether it would have reappeared.</param>
-    /// <param name="calls">All calls of the object.</param>
     /// <returns>
     /// The operation that confirms the loss. If a majority of nodes missed the write, it is one that missed it on another node. Otherwise
     /// it is an earlier read that saw the write on the culprit's node, which shows that this node regressed. If the history names at most

@@ -29,7 +29,6 @@ internal static class ModelExplainer
 /// The data from which a violation of any model is explained. A reason may rely only on the operations in the core. All omitted operations
 /// may have taken effect at any time, or never.
 /// </summary>
-/// <param name="calls">All calls of the object.</param>
 internal sealed class ModelExplanationContext(IReadOnlyList<Call> calls, CounterExample example)
 {
     private readonly HashSet<int> _core = [.. example.Core.Select(call => call.InvokedAt)];

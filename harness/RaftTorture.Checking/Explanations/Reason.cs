@@ -1,7 +1,6 @@
 namespace RaftTorture.Checking.Explanations;
 
 /// <summary>A specific reason why a history is impossible.</summary>
-/// <param name="Class">The class of the violation.</param>
 /// <param name="Sentence">A description without the key's name.</param>
 internal sealed record Reason(ViolationClass Class, string Sentence)
 {

@@ -31,7 +31,6 @@ internal static class ReducedHistory
         return calls;
     }
 
-    /// <summary>Sorts calls by invocation.</summary>
     public static Call[] InOrder(IReadOnlyList<Call> calls) => RadixSort.Sorted(calls, call => call.InvokedAt, Deadline.None);
 }
 

@@ -97,7 +97,6 @@ internal static class TextDecoder
         new UnicodeEncoding(bigEndian: true, byteOrderMark: true, throwOnInvalidBytes: true),
     ];
 
-    /// <param name="bytes">The file, from its beginning.</param>
     public static PeekableStream Open(Stream bytes, out bool isPacked)
     {
         var raw = new PeekableStream(bytes);

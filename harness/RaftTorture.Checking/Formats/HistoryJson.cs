@@ -21,7 +21,6 @@ public static class HistoryJson
     // History files are read by people, so characters such as "ü" are not escaped.
     private static readonly JsonWriterOptions Options = new() { SkipValidation = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>Writes one event and a newline.</summary>
     public static void WriteLine(IBufferWriter<byte> output, HistoryEvent e)
     {
         using (var json = new Utf8JsonWriter(output, Options))

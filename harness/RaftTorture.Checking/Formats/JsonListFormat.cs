@@ -51,7 +51,6 @@ internal sealed class JsonObjectReader(Stream stream) : TextWindow(stream, usual
     }
 
     /// <param name="json">Valid until the next call.</param>
-    /// <param name="line">The line in which it begins.</param>
     /// <returns>False at the end of the file.</returns>
     /// <exception cref="HistoryFormatException">What comes next is not a complete object, or is beyond the limits.</exception>
     public bool TryRead(out ReadOnlySpan<byte> json, out int line)

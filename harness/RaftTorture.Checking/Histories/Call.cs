@@ -16,7 +16,6 @@ public sealed record Call(HistoryEvent Invocation, HistoryEvent? Completion, int
 
     public ProcessId Process => Invocation.Process;
 
-    /// <summary>The argument of the operation.</summary>
     public Value Argument => Invocation.Value;
 
     /// <summary>The result; absent if there is none.</summary>

@@ -13,7 +13,6 @@ internal static class Spellings
     public static HistoryEvent[] Rewrite(IReadOnlyList<HistoryEvent> history, Func<HistoryEvent, HistoryEvent> spell) =>
         [.. history.Select(e => e.Process.IsNemesis ? e : spell(e))];
 
-    /// <summary>The invocations of the clients.</summary>
     public static IEnumerable<HistoryEvent> Invocations(IReadOnlyList<HistoryEvent> history) =>
         history.Where(e => e.Type == EventType.Invoke && !e.Process.IsNemesis);
 

@@ -14,7 +14,6 @@ internal static class LinearizationVerifier
     /// <inheritdoc cref="Models.IModel{TState}.Step"/>
     public delegate bool Step<TState>(TState state, Call call, out TState next);
 
-    /// <param name="calls">All calls of a register.</param>
     /// <param name="initial">Value of the register before the first write.</param>
     /// <param name="certain">How many of the calls certainly took effect, if that is known.</param>
     /// <param name="deadline">Null for no time limit.</param>
@@ -28,7 +27,6 @@ internal static class LinearizationVerifier
             FindWrongResult(order.AsSpan(Beginning(order, from)..Beginning(order, to)), initial, StepOfRegister, part);
     }
 
-    /// <param name="calls">All calls of the object.</param>
     /// <param name="step">What the object does.</param>
     /// <param name="certain">How many of the calls certainly took effect, if that is known.</param>
     /// <param name="deadline">Null for no time limit.</param>

@@ -17,7 +17,6 @@ public sealed class TransactionChecker(TransactionObjects objects, ConsistencyLe
     /// <summary>The name of the checker for lists.</summary>
     public const string Append = "txn-append";
 
-    /// <summary>The name of the checker for registers.</summary>
     public const string Register = "txn-register";
 
     /// <summary>The memory that the graph needs per read or write, as measured on a million transactions.</summary>

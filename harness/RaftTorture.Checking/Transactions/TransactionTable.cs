@@ -108,7 +108,6 @@ internal sealed class TransactionTable
     /// </summary>
     public int[] Sources => _sources ??= FindSources();
 
-    /// <summary>The names of the keys.</summary>
     public List<Value> Keys { get; } = [];
 
     /// <summary>
@@ -129,7 +128,6 @@ internal sealed class TransactionTable
     /// <summary>The number of the transaction that began with the same event.</summary>
     public int NumberOf(Call call) => Calls.CountBelow(call.Invocation.Index, each => each.Invocation.Index);
 
-    /// <summary>The micro-operations of a transaction.</summary>
     public IEnumerable<int> OperationsOf(int transaction) =>
         Enumerable.Range(First[transaction], First[transaction + 1] - First[transaction]);
 
@@ -139,7 +137,6 @@ internal sealed class TransactionTable
         return ((Value.Items)OperationsOf(Calls[transaction])[operation - First[transaction]]).Span[2];
     }
 
-    /// <summary>The elements of a list that was read.</summary>
     public ReadOnlySpan<Value> ListOf(int read) => Read[read] is Value.Items list ? list.Span : [];
 
     /// <summary>

@@ -9,9 +9,7 @@ internal static class KeyVerdicts
     /// <summary>For up to this many invalid keys, the other keys are searched for a value that was read but never written.</summary>
     private const int MaxSearchedElsewhere = 20;
 
-    /// <param name="keys">All keys of the history.</param>
     /// <param name="parts">The verdicts on keys that are not simply valid.</param>
-    /// <param name="validSummary">The summary if all keys are valid.</param>
     /// <param name="showsState">See <see cref="WhyUntested"/>.</param>
     public static Verdict OfKeys(
         string checker, IReadOnlyList<KeyCalls> keys, IReadOnlyList<Verdict> parts, string validSummary, Predicate<Call> showsState)

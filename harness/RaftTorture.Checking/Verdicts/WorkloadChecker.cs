@@ -6,7 +6,6 @@ namespace RaftTorture.Checking.Verdicts;
 /// The base class of checkers for workloads that have no model and check all keys together. It enforces the limits and rejects operations
 /// of other workloads. Ignoring those could give a valid verdict that tested nothing, and misreading them would look like a violation.
 /// </summary>
-/// <param name="functions">The operations of the workload.</param>
 internal abstract class WorkloadChecker(string name, params string[] functions) : IChecker
 {
     /// <summary>The approximate size of a call, a change or a message with its entries in a checker's tables.</summary>

@@ -19,7 +19,6 @@ internal sealed class SimulatedCases(int? jobs) : ICaseRunner
 {
     public JobPool Jobs { get; } = new(jobs ?? Environment.ProcessorCount, _ => { });
 
-    /// <summary>Whether a system can be simulated.</summary>
     public static bool Has(string system) => system == Plan.ReferenceSystem || MutantCatalog.Find(system) is not null;
 
     /// <exception cref="PlanException">The system is neither the reference node nor a mutant.</exception>

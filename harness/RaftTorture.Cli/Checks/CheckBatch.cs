@@ -108,7 +108,6 @@ internal static class HistoryReport
     private const int MaxClients = 200;
 
     /// <param name="file">Its verdict is not null.</param>
-    /// <param name="command">The command that checks it again.</param>
     public static string Render(CheckedFile file, IReadOnlyList<HistoryEvent> events, string command)
     {
         var plan = new Plan

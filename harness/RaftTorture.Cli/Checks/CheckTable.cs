@@ -23,7 +23,6 @@ internal static class CheckTable
         output.WriteLines(["", .. Options(files), Total(files)]);
     }
 
-    /// <summary>The total in one line.</summary>
     public static string Total(IReadOnlyList<CheckedFile> files)
     {
         var judging = files.Sum(file => file.Judging.TotalMilliseconds);

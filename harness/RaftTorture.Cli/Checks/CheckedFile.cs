@@ -14,7 +14,6 @@ internal sealed record CheckedFile(CheckTarget Target)
 
     public int ProblemExitCode { get; init; } = Engine.ExitCode.BadArguments;
 
-    /// <summary>The line number of the problem, if it is in one line.</summary>
     public long? ProblemLine { get; init; }
 
     /// <summary>One of <see cref="HistoryFormatNames"/>, or <c>run</c>.</summary>

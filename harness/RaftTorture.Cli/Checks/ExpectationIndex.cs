@@ -61,7 +61,6 @@ internal static class ExpectationIndex
     }
 }
 
-/// <param name="line">The line on which it starts.</param>
 internal sealed class IndexEntry(JsonElement entry, string path, int line)
 {
     private static readonly string[] Fields = ["file", "expected", "verdict", "model", "init", "null_read", "cas_fail"];

@@ -8,6 +8,7 @@ using RaftTorture.Mutants;
 using RaftTorture.Replica;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Running.TestData;
+using RaftTorture.Scenarios;
 using RaftTorture.Simulation.BlackBox;
 using RaftTorture.Systems.Reference;
 
@@ -128,10 +129,10 @@ internal sealed class MutantBlackBoxCommand
 
     private static string WriteTarget(string directory, string node)
     {
-        using var template = new StreamReader(typeof(MutantBlackBoxCommand).Assembly.GetManifestResourceStream("mutant-node.yaml")!);
+        var template = typeof(MutantBlackBoxCommand).Assembly.ReadText("mutant-node.yaml");
         var program = JsonSerializer.Serialize(NodeBinary.ProgramOf(node)).TrimEnd(']');
         var path = Path.Combine(Directory.CreateDirectory(directory).FullName, "mutant-node.yaml");
-        OutputFile.MutantTarget.Write(path, template.ReadToEnd().Replace("[PROGRAM", program, StringComparison.Ordinal));
+        OutputFile.MutantTarget.Write(path, template.Replace("[PROGRAM", program, StringComparison.Ordinal));
         return path;
     }
 

@@ -25,7 +25,6 @@ internal sealed class SimulatedRunArgument
         Name.Arity = orRecorded ? ArgumentArity.ZeroOrOne : ArgumentArity.ExactlyOne;
     }
 
-    /// <summary>The argument that names the run.</summary>
     public Argument<string?> Name { get; }
 
     public void AddTo(DocumentedCommand command)

@@ -5,7 +5,6 @@ using RaftTorture.Scenarios.Faults;
 namespace RaftTorture.Cli.Doctor;
 
 /// <summary>Whether a world works on this machine, and which fault families work in it.</summary>
-/// <param name="World">The name for <c>--world</c>.</param>
 /// <param name="Itself">Whether nodes can run in it at all.</param>
 /// <param name="Faults">In the order of <see cref="FaultKind"/>. Empty if the world does not work. Families that the world does not have are missing.</param>
 public sealed record WorldHealth(string World, Ability Itself, ImmutableSortedDictionary<FaultKind, Ability> Faults)

@@ -54,7 +54,6 @@ internal sealed class StrikeReport(ulong seed, Mutant? mutant, TextWriter output
 
     /// <summary>Prints each kind of finding and the unknown runs, with their first strike or all of them, and then the total.</summary>
     /// <param name="wanted">The number of strikes that were asked for.</param>
-    /// <param name="all">The number of strikes that there are.</param>
     /// <returns>One of <see cref="ExitCode"/>.</returns>
     public int WriteResult(IReadOnlyList<StrikeResult> results, int wanted, int all, bool isVerbose)
     {

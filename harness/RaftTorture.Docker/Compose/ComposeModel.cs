@@ -42,7 +42,6 @@ internal sealed record ComposeService(string Name, YamlMappingNode Fields)
 
     public IReadOnlyList<ComposeMount> Mounts => [.. Fields.Items("volumes").Select(ParseMount)];
 
-    /// <summary>The services that it links to, each with its alias.</summary>
     public IReadOnlyList<(string Service, string Alias)> Links =>
         [.. Fields.Items("links").Select(link => $"{link}".Split(':')).Select(words => (words[0], words[^1]))];
 

@@ -50,7 +50,6 @@ internal sealed class ComposeProject
 
     public string? DataPath { get; }
 
-    /// <summary>The images that the nodes name.</summary>
     public IEnumerable<string> NodeImages => _nodes.Select(node => node.Fields.Text("image")).OfType<string>();
 
     public IReadOnlyList<string> Notices { get; }

@@ -22,7 +22,6 @@ internal sealed record HelperSpec(string Name, ImmutableSortedDictionary<string,
     /// <summary>The harness to copy into the image, with the files that it needs.</summary>
     public string HarnessPath { get; init; } = Application.HarnessBesideThis;
 
-    /// <summary>The arguments that start the agent.</summary>
     public ImmutableArray<string> AgentArguments { get; init; } = ["agent"];
 
     /// <summary>

@@ -1,4 +1,4 @@
-using System.Reflection;
+using RaftTorture.Scenarios;
 
 namespace RaftTorture.Docker.Images;
 
@@ -16,15 +16,8 @@ internal sealed record NodeImage(BuiltImage Image, ImmutableArray<string> Entryp
         var onto = await BaseImage.EnsureAsync(builder, node, cancellation);
         var context = new FileTree();
         node.AddTo(context, Place);
-        var image = await builder.BuildAsync("node", onto.Image, Dockerfile(), context, cancellation);
+        var dockerfile = typeof(NodeImage).Assembly.ReadText("docker/Dockerfile");
+        var image = await builder.BuildAsync("node", onto.Image, dockerfile, context, cancellation);
         return new NodeImage(image, [.. node.CommandIn(Place)], onto.Notice);
-    }
-
-    /// <summary><c>docker/Dockerfile</c>, which is embedded in this assembly.</summary>
-    private static string Dockerfile()
-    {
-        using var resource = Assembly.GetExecutingAssembly().GetManifestResourceStream("docker/Dockerfile")!;
-        using var reader = new StreamReader(resource);
-        return reader.ReadToEnd();
     }
 }

@@ -37,7 +37,6 @@ public sealed class CampaignDirectory
     /// <summary>When the campaign began. Earlier releases did not record that, but wrote the identity only then.</summary>
     public DateTimeOffset Began => Identity.Began ?? File.GetLastWriteTimeUtc(In(IdentityFile));
 
-    /// <summary>The trend file of the campaigns beside this one.</summary>
     public string DefaultTrend => System.IO.Path.GetFullPath(In($"../{TrendFile.DefaultName}"));
 
     /// <summary>Names the disk once it has filled up under the campaign; otherwise null.</summary>
@@ -119,7 +118,6 @@ public sealed class CampaignDirectory
         AtomicFile.Write(In(IdentityFile), Identity.Json);
     }
 
-    /// <summary>Whether a directory holds a campaign.</summary>
     public static bool Exists(string path) => File.Exists(System.IO.Path.Combine(path, IdentityFile));
 
     /// <summary>Its page as the journal is now, with the trend beside it if that has this campaign. Its commands have full paths.</summary>
@@ -174,7 +172,6 @@ public sealed class CampaignDirectory
         select result with { Ran = each, IsInterrupted = true, SpentSeconds = each.StartSeconds!.Value + result.Seconds };
 
     /// <summary>Makes the paths of a result relative to this directory.</summary>
-    /// <param name="files">The directory of its case.</param>
     internal CaseResult WithOwnPaths(CaseResult result, string files) =>
         result.WithPaths(path => System.IO.Path.GetRelativePath(Path, System.IO.Path.Combine(files, path)));
 

@@ -14,7 +14,6 @@ internal sealed class CaseFiles(Action<string> warn)
     /// <summary>
     /// Removes the node data of a case without a finding, and all files of a real-time test that adds nothing to earlier ones.
     /// </summary>
-    /// <param name="path">The directory of the case.</param>
     /// <returns>The result, without its directory if that is gone.</returns>
     public CaseResult Prune(CampaignCase each, CaseResult result, string path)
     {

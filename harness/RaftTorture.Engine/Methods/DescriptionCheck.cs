@@ -25,7 +25,6 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
     private readonly List<Occurrence> _occurrences = [];
     private readonly HashSet<string> _remedies = [];
 
-    /// <summary>The plan with the defaults of a check.</summary>
     public static Plan DefaultPlan { get; } = new() { Seed = 1, Nodes = ["n1", "n2", "n3"], Nemesis = ["kill"], Concurrency = 1 };
 
     /// <summary>

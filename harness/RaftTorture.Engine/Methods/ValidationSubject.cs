@@ -29,7 +29,6 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
     /// <summary>The older build with which failures are compared; null for none.</summary>
     public ValidationSubject? Baseline { get; init; }
 
-    /// <summary>The ids of its images.</summary>
     public IReadOnlyList<string> Images { get; set; } = [];
 
     /// <summary>What its nodes run; null in a unit test, and until it is surveyed.</summary>

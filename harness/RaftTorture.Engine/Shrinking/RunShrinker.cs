@@ -244,7 +244,6 @@ public sealed class RunShrinker(RunRecord failed, ShrinkTrials trials, Action<st
 
 /// <summary>The result of shrinking a real run.</summary>
 /// <param name="Plan">The shrunk plan, which has a scenario.</param>
-/// <param name="Faults">The number of faults in the scenario.</param>
 /// <param name="Rate">How often new runs of the plan failed in the same way. It has no runs if no time was left for them.</param>
 /// <param name="IsSmallest">False if the search was cut short.</param>
 /// <param name="Failure">The summary of the run's verdict.</param>

@@ -28,7 +28,6 @@ internal static class TraceVerdictBuilder
             : verdict;
     }
 
-    /// <summary>Whether the plan asks its nodes for traces.</summary>
     public static bool IsAskedFor(Plan plan) =>
         plan.NodeArguments.Any(word => word.EndsWith(RunDirectory.TraceName, StringComparison.Ordinal));
 

@@ -1,7 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
-using System.Runtime.InteropServices;
-using Microsoft.Win32.SafeHandles;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Linux.Programs;

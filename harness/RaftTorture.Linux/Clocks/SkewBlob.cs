@@ -1,6 +1,5 @@
-using System.Globalization;
-using System.Runtime.InteropServices;
 using System.Text;
+using RaftTorture.Scenarios;
 
 namespace RaftTorture.Linux.Clocks;
 
@@ -70,11 +69,5 @@ internal sealed class SkewBlob
 
     private static int Hex(string digits) => int.Parse(digits, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
 
-    private static byte[] Resource(string name)
-    {
-        using var stream = typeof(SkewBlob).Assembly.GetManifestResourceStream($"Clocks.{name}") ?? throw new InvalidOperationException($"{name} is not embedded");
-        var bytes = new byte[stream.Length];
-        stream.ReadExactly(bytes);
-        return bytes;
-    }
+    private static byte[] Resource(string name) => typeof(SkewBlob).Assembly.ReadBytes($"Clocks.{name}");
 }

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using RaftTorture.Linux.Processes;
 
 namespace RaftTorture.Linux.Clocks;

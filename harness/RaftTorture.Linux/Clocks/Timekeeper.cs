@@ -1,7 +1,5 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using System.Net.Sockets;
-using System.Runtime.InteropServices;
 using System.Text;
 using RaftTorture.Linux.Points;
 using RaftTorture.Linux.Programs;

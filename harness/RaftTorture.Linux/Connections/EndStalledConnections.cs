@@ -1,4 +1,3 @@
-using System.Globalization;
 using RaftTorture.Linux.Namespaces;
 using RaftTorture.Linux.Programs;
 

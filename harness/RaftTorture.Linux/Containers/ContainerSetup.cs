@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using RaftTorture.Linux.Programs;
 
 namespace RaftTorture.Linux.Containers;

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Microsoft.Win32.SafeHandles;
 using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Linux.Disks;

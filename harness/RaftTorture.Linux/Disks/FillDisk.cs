@@ -1,5 +1,3 @@
-using Microsoft.Win32.SafeHandles;
-
 namespace RaftTorture.Linux.Disks;
 
 /// <summary>Takes all free blocks of the file system on which a path lies.</summary>

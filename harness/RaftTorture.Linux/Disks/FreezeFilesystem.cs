@@ -1,6 +1,3 @@
-using System.Runtime.InteropServices;
-using Microsoft.Win32.SafeHandles;
-
 namespace RaftTorture.Linux.Disks;
 
 /// <summary>Blocks all writers of a file system. A blocked process cannot be killed.</summary>

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace RaftTorture.Linux.Disks;
 
 /// <summary>The file system on which a path lies.</summary>

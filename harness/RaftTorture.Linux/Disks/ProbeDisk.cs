@@ -1,4 +1,3 @@
-using System.Globalization;
 using RaftTorture.Linux.Programs;
 
 namespace RaftTorture.Linux.Disks;

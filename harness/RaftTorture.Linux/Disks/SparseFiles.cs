@@ -1,5 +1,4 @@
 using System.Formats.Tar;
-using Microsoft.Win32.SafeHandles;
 
 namespace RaftTorture.Linux.Disks;
 

@@ -24,7 +24,6 @@ internal static class FirewallText
     /// <summary>The family of the table that drops packets.</summary>
     public static string DropFamily(HostRules? host) => host is null ? "bridge" : "inet";
 
-    /// <summary>Creates the table that drops packets.</summary>
     public static string CreateDrops(string table, HostRules? host = null)
     {
         var drops = $"{DropFamily(host)} {table}";

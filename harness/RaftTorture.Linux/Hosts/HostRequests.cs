@@ -1,7 +1,6 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Net;
-using System.Net.Sockets;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Firewall;
 using RaftTorture.Linux.Packets;

@@ -9,7 +9,6 @@ namespace RaftTorture.Linux.Hosts;
 /// <summary>Starts a node in its own session. It is killed when the services are disposed.</summary>
 /// <param name="Command">The program and its arguments. There is no shell.</param>
 /// <param name="Variables">Additional environment variables.</param>
-/// <param name="Directory">Its working directory.</param>
 /// <returns>Its process id.</returns>
 internal sealed record StartNode(ImmutableArray<string> Command, ImmutableSortedDictionary<string, string> Variables, string Directory)
     : KernelQuery<int>

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Net.Sockets;
 using RaftTorture.Linux.Firewall;
 using RaftTorture.Linux.Namespaces;
 

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Linux.LinkProbes;

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using RaftTorture.Linux.Namespaces;
 using RaftTorture.Linux.Programs;

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace RaftTorture.Linux.Memory;
 
 /// <summary>A memory control group.</summary>

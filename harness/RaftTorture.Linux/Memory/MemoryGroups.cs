@@ -1,4 +1,3 @@
-using Microsoft.Win32.SafeHandles;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Processes;
 

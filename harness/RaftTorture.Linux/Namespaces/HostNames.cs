@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Net;
 using System.Text;
-using Microsoft.Win32.SafeHandles;
 using RaftTorture.Linux.Disks;
 
 namespace RaftTorture.Linux.Namespaces;

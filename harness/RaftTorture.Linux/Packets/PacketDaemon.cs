@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Net;
-using System.Net.Sockets;
 using RaftTorture.Linux.Firewall;
 using RaftTorture.Scenarios;
 
@@ -146,7 +145,6 @@ internal sealed class PacketDaemon : IDisposable
         _counts.Duplicated + (verdict.IsDuplicated ? 1 : 0),
         _counts.Corrupt + (verdict.FlipPosition is null ? 0 : 1));
 
-    /// <param name="Id">Its number in the queue.</param>
     /// <param name="Bytes">Empty unless the packet is duplicated or changed.</param>
     private readonly record struct HeldPacket(uint Id, byte[] Bytes, bool IsChanged, bool IsDuplicated)
     {

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Runtime.InteropServices;
 
 namespace RaftTorture.Linux.Packets;
 
@@ -29,7 +28,6 @@ internal static class QueueMessages
     public static byte[] Configure(ushort queue, uint room) => Message(
         ConfigType, queue, (2, [.. Big(0xffff), CopyPacket]), (3, Big(room)), (4, Big(FailOpen)), (5, Big(FailOpen)));
 
-    /// <summary>Writes a verdict: accept or drop.</summary>
     public static void WriteVerdict(Span<byte> message, ushort queue, uint packet, bool accept)
     {
         WriteHeader(message, VerdictBytes, VerdictType, Request, queue);

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Net.Sockets;
 using RaftTorture.Linux.Disks;
 
 namespace RaftTorture.Linux.Packets;
@@ -54,7 +53,6 @@ internal sealed class QueueSocket : IDisposable
         return problem == SocketError.Success ? length : 0;
     }
 
-    /// <summary>Accepts a packet or drops it.</summary>
     public void SetVerdict(uint packet, bool accept)
     {
         QueueMessages.WriteVerdict(_verdict, Number, packet, accept);

@@ -1,10 +1,6 @@
 using System.Buffers.Binary;
-using System.Globalization;
 using System.Net;
-using System.Net.Sockets;
-using System.Runtime.InteropServices;
 using System.Text;
-using Microsoft.Win32.SafeHandles;
 using RaftTorture.Linux.Clocks;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Processes;
@@ -157,7 +153,6 @@ internal sealed class HeldCall
         return written >= 0 ? written : throw SystemCalls.Failure($"write to {Path()}");
     }
 
-    /// <summary>The process of the thread.</summary>
     public int ProcessId => int.Parse(FieldOf($"/proc/{Thread}/status", "Tgid:"), CultureInfo.InvariantCulture);
 
     private static string FieldOf(string file, string name) =>

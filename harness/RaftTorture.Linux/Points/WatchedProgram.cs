@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using RaftTorture.Linux.Programs;
 using RaftTorture.Running;
 using RaftTorture.Scenarios.Faults.Points;

@@ -1,6 +1,3 @@
-using System.Net.Sockets;
-using System.Runtime.InteropServices;
-using Microsoft.Win32.SafeHandles;
 using RaftTorture.Linux.Disks;
 
 namespace RaftTorture.Linux.Ports;

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Net.Sockets;
 using RaftTorture.Linux.Namespaces;
 
 namespace RaftTorture.Linux.Ports;

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using RaftTorture.Linux.Points;
 using RaftTorture.Linux.Processes;
 

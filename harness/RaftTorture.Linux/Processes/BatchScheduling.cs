@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace RaftTorture.Linux.Processes;
 
 /// <summary>The policy <c>SCHED_BATCH</c> of sched(7): a woken thread lets its waker finish, which saves context switches.</summary>

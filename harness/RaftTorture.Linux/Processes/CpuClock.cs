@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using RaftTorture.Linux.Disks;
 
 namespace RaftTorture.Linux.Processes;

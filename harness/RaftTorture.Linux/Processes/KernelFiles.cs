@@ -1,4 +1,3 @@
-using System.Globalization;
 using RaftTorture.Linux.Disks;
 
 namespace RaftTorture.Linux.Processes;

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace RaftTorture.Linux.Processes;
 
 /// <summary>The content of <c>/proc/PID/stat</c> (proc(5)).</summary>

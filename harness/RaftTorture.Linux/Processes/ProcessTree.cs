@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Runtime.InteropServices;
 using RaftTorture.Linux.Disks;
 
 namespace RaftTorture.Linux.Processes;

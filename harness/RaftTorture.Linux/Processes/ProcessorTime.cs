@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace RaftTorture.Linux.Processes;
 
 /// <summary>How much CPU time some threads have used, and how long they were runnable but had to wait for a core.</summary>

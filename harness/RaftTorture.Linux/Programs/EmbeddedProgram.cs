@@ -1,6 +1,5 @@
-using System.Runtime.InteropServices;
-using Microsoft.Win32.SafeHandles;
 using RaftTorture.Linux.Disks;
+using RaftTorture.Scenarios;
 
 namespace RaftTorture.Linux.Programs;
 
@@ -24,11 +23,8 @@ internal sealed class EmbeddedProgram(string resource)
         var descriptor = CreateInMemory("raft-torture-launcher\0"u8.ToArray(), closeOnExec | allowSealing);
         if (descriptor < 0)
             throw SystemCalls.Failure("make a file in memory");
-        using var program = typeof(EmbeddedProgram).Assembly.GetManifestResourceStream(resource)!;
-        var bytes = new byte[program.Length];
-        program.ReadExactly(bytes);
         var file = new SafeFileHandle(descriptor, ownsHandle: true);
-        RandomAccess.Write(file, bytes, 0);
+        RandomAccess.Write(file, typeof(EmbeddedProgram).Assembly.ReadBytes(resource), 0);
         Seal(descriptor);
         return file;
     }

@@ -157,16 +157,10 @@ internal sealed class PeerNetwork(Conductor c)
     public Burst[] Unpark((string From, string To)? link = null)
     {
         c.Watcher?.BeforeEvent(ScenarioEvent.Delivery);
-        var arrived = new List<Burst>();
-        foreach (var burst in TakeParked(link))
-        {
-            if (Release(burst, burst.Bytes) > 0)
-                arrived.Add(burst);
-        }
-
+        Burst[] arrived = [.. TakeParked(link).Where(burst => Release(burst, burst.Bytes) > 0)];
         foreach (var receiver in arrived.Select(burst => burst.To).Distinct().Where(_ => c.Profile.ReactionNs > 0))
             c.Tick(c.Named(receiver), c.Profile.ReactionNs);
-        return [.. arrived];
+        return arrived;
     }
 
     public void LoseParked() => Lose(TakeParked());

@@ -29,7 +29,6 @@ internal sealed class EpisodeReplay
 
     public IReadOnlyList<Reproducer> Known { get; }
 
-    /// <summary>The number of trials that it has begun.</summary>
     public int Trials { get; private set; }
 
     /// <summary>The number of episodes that must pass to show that the findings are fixed.</summary>

@@ -2,7 +2,6 @@ namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>A failure of a trial, which is a sequence of fuzz episodes on one cluster.</summary>
 /// <param name="Episodes">The episodes that had begun. The last one failed, unless only the check of the whole history did.</param>
-/// <param name="Trial">The name of the trial.</param>
 internal sealed record EpisodeFailure(ImmutableArray<Episode> Episodes, TrialFailure Observed, string Trial)
 {
     /// <summary>Equal for two trials that fail in the same way.</summary>

@@ -21,7 +21,6 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
     /// <summary>Whether each failure is compared with an older build.</summary>
     public bool HasBaseline { get; init; }
 
-    /// <summary>One shrinker for each failure.</summary>
     public IReadOnlyList<FailureShrinker> All => _all;
 
     /// <summary>

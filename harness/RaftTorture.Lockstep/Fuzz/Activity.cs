@@ -3,7 +3,6 @@ using RaftTorture.Scenarios.Faults;
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Something that a cluster does in several steps, from one starting state. <see cref="All"/> lists them.</summary>
-/// <param name="Name">The name that <c>--activity</c> takes.</param>
 /// <param name="Start">The name of the starting state.</param>
 /// <param name="Trigger">The events that it contains without any fault. They become part of the ids of its findings.</param>
 public sealed partial record Activity(string Name, string Start, TriggerClass Trigger, string Description)

@@ -99,7 +99,6 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     public bool IsOwed => !IsOptional && !IsUntestable && !IsGivenUp && _passes + UncheckedPasses == 0
         && _attempts < (activity.TestsScale ? FewAttempts : MaxAttempts) && Failures < (activity.TestsScale ? 1 : FewAttempts);
 
-    /// <summary>Whether it is owed, and not running.</summary>
     public bool IsWaiting => _running == 0 && IsOwed;
 
     /// <summary>Whether the search should count the steps of this optional activity. A failure before that would only repeat.</summary>

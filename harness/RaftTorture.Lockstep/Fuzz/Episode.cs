@@ -15,7 +15,6 @@ public sealed record Episode(Activity Activity, ImmutableArray<FaultAt> Faults)
 
     public const string Example = "install-snapshot/behind: lost at message 2, power-cut at disk 3";
 
-    /// <summary>Whether a node restarts in it.</summary>
     public bool HasRestart =>
         Activity.EndsWithRestart || Faults.Any(each => each.Kind.Restarts) || Start.EarlierEvents.Any(each => each.Past.Restarts);
 
@@ -41,7 +40,6 @@ public sealed record Episode(Activity Activity, ImmutableArray<FaultAt> Faults)
 
     internal int MinNodes => Faults.Select(each => each.Kind.MinNodes).Append(Activity.MinNodes).Max();
 
-    /// <summary>The operator commands that it uses.</summary>
     internal IEnumerable<string> UsedCommands => Faults.Select(each => each.Kind.Command).Prepend(Activity.Command)
         .Concat(Start.EarlierEvents.Select(each => each.Past.Command)).OfType<string>().Distinct();
 

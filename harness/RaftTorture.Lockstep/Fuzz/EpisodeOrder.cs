@@ -100,7 +100,6 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         RankKnownBugTests(fresh).FirstOrDefault().Tally is { } cheapest
         && (cheapest.Activity.IsFirstStart || !RankKnownBugTests(current).Any());
 
-    /// <summary>Notes how an episode has ended.</summary>
     public void Note(Episode episode, bool hasFailed, long elapsedNs)
     {
         (_spentNs, _episodes) = (_spentNs + elapsedNs, _episodes + 1);
@@ -119,18 +118,12 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     /// Takes the optional activities in their order. It counts the steps of one, and then injects each of the <see cref="FirstFaults"/> at
     /// each kind of event and each node. These get an episode each, because a second fault would change the situation.
     /// </summary>
-    private Episode? ChooseOptional(EpisodeSlot slot)
-    {
-        var fitting = tallies.Where(tally => tally is { IsOptional: true, IsGivenUp: false })
-            .Where(tally => slot.Fits(tally.Activity) && slot.HasSize(tally.Activity.MinNodes));
-        foreach (var tally in fitting)
-        {
-            if ((tally.WantsCounting ? CreateCounting(tally, slot) : CreateFirstTest(tally, slot)) is { } episode)
-                return tally.WithRoles(episode);
-        }
-
-        return null;
-    }
+    private Episode? ChooseOptional(EpisodeSlot slot) => (
+        from tally in tallies
+        where tally is { IsOptional: true, IsGivenUp: false } && slot.Fits(tally.Activity) && slot.HasSize(tally.Activity.MinNodes)
+        let episode = tally.WantsCounting ? CreateCounting(tally, slot) : CreateFirstTest(tally, slot)
+        where episode is not null
+        select tally.WithRoles(episode)).FirstOrDefault();
 
     private static Episode? CreateFirstTest(ActivityTally tally, EpisodeSlot slot)
     {

@@ -173,7 +173,6 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
     /// <summary>What must happen before the activity; null for nothing.</summary>
     internal Action<EpisodeRun>? Prepare { get; private init; }
 
-    /// <summary>Injects the fault.</summary>
     internal Func<EpisodeRun, FaultConfirmation> Inject { get; init; } = _ => () => false;
 
     /// <summary>The operator command that it needs; null for none.</summary>

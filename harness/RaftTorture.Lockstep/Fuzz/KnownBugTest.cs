@@ -1,4 +1,4 @@
-using System.Text;
+using RaftTorture.Scenarios;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
@@ -35,14 +35,8 @@ internal sealed record KnownBugTest(string Id, Activity Activity, FuzzFault? Fau
         _ => throw new FormatException($"'{kind}' is not a kind of step"),
     };
 
-    private static IEnumerable<string> ReadRows()
-    {
-        using var resource = typeof(KnownBugTest).Assembly.GetManifestResourceStream("known-bugs.tsv")!;
-        var bytes = new byte[resource.Length];
-        resource.ReadExactly(bytes);
-        var lines = Encoding.UTF8.GetString(bytes).Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        return lines.Where(line => !line.StartsWith('#'));
-    }
+    private static IEnumerable<string> ReadRows() => typeof(KnownBugTest).Assembly.ReadText("known-bugs.tsv")
+        .Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Where(line => !line.StartsWith('#'));
 }
 
 /// <summary>The result of a <see cref="KnownBugTest"/>. Of two results of one test, the later member counts.</summary>

@@ -21,7 +21,6 @@ public enum Method
 }
 
 /// <summary>The one test that shows a finding. Users save it as YAML, and the trend keeps it for the next night.</summary>
-/// <param name="Id">The id of the finding.</param>
 public sealed record Reproducer(string Id, long Seed)
 {
     /// <summary>The entry of <see cref="Needs"/> for a real power cut.</summary>

@@ -4,7 +4,6 @@ using static RaftTorture.Lockstep.RulePrerequisites;
 namespace RaftTorture.Lockstep;
 
 /// <summary>A rule of Raft, with the scenario that tests it.</summary>
-/// <param name="Name">The name that <c>--rule</c> takes.</param>
 /// <param name="Source">Its section of the extended paper (Ongaro and Ousterhout 2014), or of Ongaro's thesis.</param>
 public sealed record Rule(string Name, string Statement, string Source)
 {
@@ -295,11 +294,9 @@ public sealed record Rule(string Name, string Statement, string Source)
             yield return $"unknown rule '{name}': choose from {string.Join(", ", All.Select(rule => rule.Name))}";
         if (OfTrial(plan) is { } rule && plan.Nodes.Length != rule.NodeCount)
             yield return $"a test of {rule.Name} needs {rule.NodeCount} nodes, not {plan.Nodes.Length}";
-        foreach (var text in plan.AfterRules ?? [])
-        {
-            if (OfTrial(plan) is { } last && RuleTest.WhyNotBefore(text, last) is { } why)
-                yield return why;
-        }
+        var after = OfTrial(plan) is { } last ? plan.AfterRules?.Select(text => RuleTest.WhyNotBefore(text, last)) : null;
+        foreach (var why in after?.OfType<string>() ?? [])
+            yield return why;
     }
 
     /// <summary>Whether each node of a trial needs its own disk, because one of the trial's tests cuts power.</summary>

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace RaftTorture.Reporting.Charts;
 
 /// <summary>Every completed operation as a dot, with its latency on a logarithmic scale, and lines for the quantiles of the ok operations.</summary>

@@ -1,4 +1,3 @@
-using System.Text;
 using RaftTorture.Campaigns;
 using RaftTorture.Scenarios.Nodes;
 

@@ -1,4 +1,3 @@
-using System.Text;
 using RaftTorture.Campaigns;
 
 namespace RaftTorture.Reporting.Charts;

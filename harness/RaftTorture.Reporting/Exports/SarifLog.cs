@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Text;
 using RaftTorture.Checking.Results;
 
 namespace RaftTorture.Reporting.Exports;

@@ -7,7 +7,6 @@ namespace RaftTorture.Reporting.Exports;
 /// <param name="Message">One sentence.</param>
 public sealed record Trial(string Group, string Name, Validity Validity, string Rule, string Message)
 {
-    /// <summary>The duration.</summary>
     public double Seconds { get; init; }
 
     /// <summary>Whether it is unknown for a reason that does not affect the verdict, such as a missing privilege.</summary>

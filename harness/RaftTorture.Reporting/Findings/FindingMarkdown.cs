@@ -1,4 +1,3 @@
-using System.Text;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;

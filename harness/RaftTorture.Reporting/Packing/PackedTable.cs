@@ -1,6 +1,5 @@
 using System.IO.Compression;
 using System.Runtime.InteropServices;
-using System.Text;
 
 namespace RaftTorture.Reporting.Packing;
 
@@ -31,7 +30,6 @@ internal sealed class PackedTable(int maxCharacters)
         return _last.Position;
     }
 
-    /// <summary>Adds a column.</summary>
     public void Add(IReadOnlyList<long> column) => AddColumns(column, number => number);
 
     /// <summary>Adds several columns in one pass over the rows, which may be millions.</summary>

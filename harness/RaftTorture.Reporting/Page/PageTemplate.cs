@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using System.Text;
+using RaftTorture.Scenarios;
 
 namespace RaftTorture.Reporting.Page;
 
@@ -74,12 +74,5 @@ internal static class PageTemplate
 /// <summary>Reads files that are embedded in the assembly.</summary>
 internal static class PageResource
 {
-    public static string Read(string fileName)
-    {
-        var assembly = typeof(PageResource).Assembly;
-        using var stream = assembly.GetManifestResourceStream(fileName)
-            ?? throw new InvalidOperationException($"{fileName} is not embedded in {assembly.GetName().Name}");
-        using var reader = new StreamReader(stream);
-        return reader.ReadToEnd();
-    }
+    public static string Read(string fileName) => typeof(PageResource).Assembly.ReadText(fileName);
 }

@@ -25,7 +25,6 @@ public static class Story
     /// <summary>Returns the sentences with their actions. In a failed test, one of them also quotes a message.</summary>
     internal static List<StoryStep> Steps(RunRecord record) => DecisiveMessage.Quote([.. Split(record)], record);
 
-    /// <summary>A failure in one line.</summary>
     private static string Describe(TrialFailure failure) =>
         failure.Crash is { } crash ? LoggedError.Describe(crash, crash.Node) : failure.Part!.Summary;
 

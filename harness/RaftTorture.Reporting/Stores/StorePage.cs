@@ -13,7 +13,6 @@ public static class StorePage
 
     private static readonly (string, string) Home = ("/", "All runs");
 
-    /// <param name="runs">All runs of the store.</param>
     /// <param name="lives">The findings of campaigns, each with its newest campaign.</param>
     public static string Render(
         IReadOnlyList<StoreEntry> runs, StoreFilter filter, params IReadOnlyList<(StoreEntry Campaign, FindingLife Life)> lives)

@@ -15,7 +15,6 @@ public sealed record FaultPeriod(FaultKind Kind, string Description, long StartN
     /// <inheritdoc cref="Receipt.F"/>
     public string F { get; init; } = "";
 
-    /// <summary>The nodes that it names.</summary>
     public IReadOnlyList<string> Nodes { get; init; } = [];
 
     /// <inheritdoc cref="Receipt.Links"/>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using System.Text.RegularExpressions;
 using RaftTorture.Lockstep.Fuzz;
 
@@ -14,7 +13,6 @@ public static class RepeatCommand
     /// <summary>The program in a checkout of this project.</summary>
     public const string FromSources = "dotnet run -c Release --project harness/RaftTorture.Cli --";
 
-    /// <summary>The installed program.</summary>
     public const string Installed = "raft-torture";
 
     /// <summary>Runs a command as root if it needs that. sudo drops the variables by which the program and its runtime are found.</summary>

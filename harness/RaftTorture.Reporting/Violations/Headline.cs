@@ -53,7 +53,6 @@ public sealed record Headline(string Lead, (string Which, string Sentence)? Exam
     public static bool Repeats(Verdict part, Verdict whole) =>
         part.Validity == whole.Validity && whole.Summary.Contains(part.Summary, StringComparison.Ordinal);
 
-    /// <summary>Returns the headline as one line.</summary>
     public override string ToString() => Lead + (Example is var (which, sentence) ? $"; {which}: {sentence}" : "") + LogTail.Count switch
     {
         0 => "",

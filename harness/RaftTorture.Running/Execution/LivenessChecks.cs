@@ -97,7 +97,6 @@ internal sealed class CatchUpCheck(ICluster cluster, Func<IReadOnlyList<string>>
 /// <remarks>
 /// A refusal counts as a response, because Raft lets a follower refuse. But if all nodes accepted requests before, all must do so again.
 /// </remarks>
-/// <param name="nodes">The nodes that have clients.</param>
 internal sealed class ClientsServedCheck(IEnumerable<string> nodes, ClientRouter router)
 {
     private readonly TaskCompletionSource _allServed = new(TaskCreationOptions.RunContinuationsAsynchronously);

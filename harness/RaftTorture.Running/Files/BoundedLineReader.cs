@@ -7,7 +7,6 @@ namespace RaftTorture.Running.Files;
 /// <remarks>As in <see cref="StreamReader"/>, a line ends with CR, LF or both. The caller disposes the stream.</remarks>
 public sealed class BoundedLineReader(Stream from, int maxBytes)
 {
-    /// <summary>The limit for a line of a log.</summary>
     public const int MaxLogBytes = 64 << 10;
 
     /// <summary>The limit for a line of data, such as a response or an event of a trace.</summary>

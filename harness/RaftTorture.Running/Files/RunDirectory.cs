@@ -202,7 +202,6 @@ public sealed partial class RunDirectory
         _unwritten.Enqueue($"{file} could not be written: {refused.Message.Split(" : '")[0]}"); // Without the path, which .NET appends.
     }
 
-    /// <summary>Writes or replaces the results.</summary>
     public void WriteResults(RunRecord record)
     {
         var results = new ResultsFile(record.Verdict, record.Phases, record.Environment)

@@ -62,7 +62,6 @@ public sealed class YamlRecordWriter(ScalarTexts? texts = null)
 }
 
 /// <summary>A field of a record, and its name in the file.</summary>
-/// <param name="Name">The name in the file.</param>
 /// <param name="Parameter">The constructor parameter; null if the field has a default.</param>
 internal sealed record YamlProperty(string Name, PropertyInfo Property, ParameterInfo? Parameter)
 {

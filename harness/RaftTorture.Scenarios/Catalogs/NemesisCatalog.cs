@@ -74,7 +74,6 @@ public static class NemesisCatalog
     /// <summary>Whether a plan says only <c>paced</c>, perhaps with custom faults.</summary>
     private static bool IsOnlyPaced(Plan plan) => plan.Nemesis.Remove(Custom) is [PlanDefaults.Paced];
 
-    /// <summary>The fault sequences that a plan names.</summary>
     public static ImmutableArray<FaultSequence> Sequences(Plan plan) => [.. FaultSequenceCatalog.All.Where(sequence => plan.Nemesis.Intersect([sequence.Name, sequence.OldName]).Any())];
 
     /// <summary>The kinds of faults in a plan, each once: those of its families, fault sequences, triggers and scenario.</summary>

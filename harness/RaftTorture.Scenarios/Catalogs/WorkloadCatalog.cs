@@ -83,7 +83,6 @@ public static class WorkloadCatalog
     private static Entry OfMaelstrom(string name, string change, Func<Plan, Workload> create) =>
         new(name, [Functions.Read, change], (plan, _, _) => create(plan)) { IsOfMaelstrom = true };
 
-    /// <param name="Needs">The operations that it needs.</param>
     /// <param name="Create">Receives the operations of the system, for workloads with optional ones.</param>
     private sealed record Entry(string Name, ImmutableArray<string> Needs, Func<Plan, ITestData, ImmutableArray<string>, Workload> Create)
     {

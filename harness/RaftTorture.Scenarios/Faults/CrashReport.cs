@@ -64,7 +64,6 @@ internal sealed partial record CrashReport(string Error, string? Place = null)
         return CrashForms.AddCause(better ?? report, lines);
     }
 
-    /// <summary>Adds this report to a node's failure.</summary>
     public NodeFailure AddTo(NodeFailure failure) => failure with { Error = Error, Place = Place };
 
     public static bool IsHarmless(string line) => Harmless().IsMatch(line);

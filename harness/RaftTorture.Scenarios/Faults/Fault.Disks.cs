@@ -104,7 +104,6 @@ public enum DataDamage
     /// <summary>One bit of a file is flipped.</summary>
     BitFlip,
 
-    /// <summary>A file is truncated.</summary>
     Truncate,
 
     /// <summary>All files are deleted.</summary>

@@ -40,7 +40,6 @@ public abstract partial record Fault
     /// <summary>The fault that heals it; null for heals, and for faults that end by themselves.</summary>
     public virtual Fault? Heal => null;
 
-    /// <summary>Whether it heals another fault.</summary>
     public virtual bool IsHeal => false;
 
     /// <summary>
@@ -90,7 +89,6 @@ public abstract partial record Fault
     public sealed record Resume(ImmutableArray<string> Nodes) : NodesHeal(FaultKind.Pause, Nodes);
 
     /// <summary>Impairs links. Replaces any active packet fault.</summary>
-    /// <param name="Links">The directed links.</param>
     /// <param name="DelayMs">Added one-way delay, milliseconds.</param>
     /// <param name="JitterMs">Uniform jitter, milliseconds: each delay is <paramref name="DelayMs"/> ± this. Jitter alone never reorders.</param>
     /// <param name="BytesPerSecond">Rate limit of each link; null for none.</param>

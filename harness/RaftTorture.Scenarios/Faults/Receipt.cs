@@ -92,7 +92,6 @@ public enum FileChange
 /// <param name="Name">The name that is recorded with the fault: a situation, <c>pause-kill 3/6</c>, or the trigger's text.</param>
 public record FaultCause(string Name)
 {
-    /// <summary>It was the next stage of a fault sequence.</summary>
     public static FaultCause Stage(string sequence, int number, int count) => new($"{sequence} {number}/{count}");
 
     /// <summary>The prefix for the fault's recorded evidence.</summary>

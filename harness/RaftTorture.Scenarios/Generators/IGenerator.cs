@@ -11,7 +11,6 @@ namespace RaftTorture.Scenarios.Generators;
 /// </remarks>
 public interface IGenerator<T>
 {
-    /// <summary>The next step at this moment.</summary>
     Step<T> Next(Context context);
 
     /// <summary>Reports the outcome of an emitted item. Returns the successor.</summary>
@@ -45,7 +44,6 @@ public closed record Step<T>
         internal long? Earlier(long? otherNs) => otherNs < UntilNs ? otherNs : UntilNs ?? otherNs;
     }
 
-    /// <summary>The generator is finished.</summary>
     public sealed record Done : Step<T>;
 
     /// <summary>The same step with another successor. Combinators use it to wrap the successor of an inner generator.</summary>

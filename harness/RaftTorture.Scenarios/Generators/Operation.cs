@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Histories;
-
 namespace RaftTorture.Scenarios.Workloads;
 
 /// <summary>An operation to perform.</summary>

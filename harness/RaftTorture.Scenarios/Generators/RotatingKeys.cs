@@ -10,7 +10,6 @@ public sealed record KeyOperations(string Key, IGenerator<Operation> Load);
 /// each key, so that it can be checked however long the run is.
 /// </summary>
 /// <remarks>Each operation picks a random active key instead of the next one, so that workers also collide on the same key.</remarks>
-/// <param name="KeyCount">The number of active keys.</param>
 /// <param name="Open">Creates the load of the n-th key, counted from 0. It must emit at least one operation.</param>
 internal sealed record RotatingKeys(int KeyCount, SeededRandom SeededRandom, Func<long, KeyOperations> Open) : IGenerator<Operation>
 {

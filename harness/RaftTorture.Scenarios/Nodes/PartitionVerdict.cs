@@ -1,4 +1,3 @@
-using RaftTorture.Checking.Histories;
 using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Scenarios.Nodes;

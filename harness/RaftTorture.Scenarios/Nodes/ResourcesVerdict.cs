@@ -56,7 +56,6 @@ public sealed record ResourceSample(long TimeNs, string Node, long? MemoryBytes,
 
 /// <summary>Something that nodes use up.</summary>
 /// <param name="Key">The name of its bound in a target file.</param>
-/// <param name="Name">Its name in sentences.</param>
 /// <param name="Unit">Empty for a count.</param>
 /// <param name="Read">Its amount in a sample, in that unit.</param>
 public sealed record Resource(string Key, string Name, string Unit, Func<ResourceSample, double?> Read)

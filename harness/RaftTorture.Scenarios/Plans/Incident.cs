@@ -29,7 +29,6 @@ public sealed record Incident(long TimeNs, string? Node, string Title, Immutable
 /// <summary>A guess at the bug behind an incident. It does not affect the verdict.</summary>
 /// <param name="Id">Identifies the cause in all runs, such as <c>deposed-read</c>.</param>
 /// <param name="Sentence">What the system probably did wrong.</param>
-/// <param name="Evidence">The evidence for it in the run.</param>
 /// <param name="Rule">The rule of Raft that this breaks, with its place in the paper.</param>
 public sealed record LikelyCause(string Id, string Sentence, string Evidence, string Rule)
 {

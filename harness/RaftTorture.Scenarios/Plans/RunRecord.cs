@@ -1,11 +1,9 @@
 using System.Text.Json.Serialization;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Scenarios.Plans;
 
 /// <summary>Everything that a run has recorded, for the reports. Every part is also a file in the run directory.</summary>
-/// <param name="Plan">The plan (<c>plan.yaml</c>).</param>
 /// <param name="History">The events of all clients and of the nemesis (<c>history.jsonl</c>).</param>
 /// <param name="Receipts">The evidence of every fault (<c>faults.jsonl</c>).</param>
 /// <param name="Leaders">The leaders, in order of time (<c>leaders.jsonl</c>).</param>
@@ -129,7 +127,6 @@ public enum Phase
 
 /// <summary>A run or a campaign in the list of the store.</summary>
 /// <param name="Path">Its directory, relative to the store, with slashes: <c>name/time</c>.</param>
-/// <param name="Name">The name of the run or campaign.</param>
 /// <param name="Time">The start time, as in the name of its directory.</param>
 /// <param name="Validity">The verdict; null if the run is still running or ended before it was checked.</param>
 /// <param name="Seed">Null for a campaign, which has many.</param>

@@ -29,7 +29,6 @@ internal sealed record Symptom(string Id, string Title, Harm Harm, string Part, 
     public Verdict ToVerdict(string summary) =>
         new(Part, Validity.Invalid, summary) { Facts = StoredText is null ? [] : [new(Fact, StoredText)] };
 
-    /// <summary>Whether an invalid part of a verdict reports this symptom.</summary>
     public bool IsReportedBy(Verdict part) => part.Checker == Part
         && part.Facts.FirstOrDefault(fact => fact.Key == Fact).Value == StoredText
         && (FirstFact is null || (part.Facts is [var first, ..] && first.Key == FirstFact));

@@ -27,7 +27,6 @@ public sealed partial record SystemName(string Name, ImmutableArray<string> Vers
             : throw new PlanException($"'{system}' must name one version, or two for a mixed cluster: FILE@1.3 or FILE@1.3,1.4");
     }
 
-    /// <summary>Whether a version is the path of a program.</summary>
     public static bool IsPath(string version) => version.AsSpan().ContainsAny('/', '\\');
 
     /// <summary>As it is written after <c>--system</c>.</summary>

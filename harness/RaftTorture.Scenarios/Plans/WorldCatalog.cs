@@ -53,10 +53,8 @@ public static class WorldCatalog
 
     public static bool Has(string world, FaultKind kind) => Find(world).Kinds.Contains(kind);
 
-    /// <summary>The worlds that have a kind of fault.</summary>
     public static ImmutableArray<string> With(FaultKind kind) => [.. Names.Where(world => Has(world, kind))];
 
-    /// <summary>The traits of the plan's world.</summary>
     public static WorldTraits Traits(this Plan plan) => Find(plan.World);
 
     /// <summary>The advice for a fault family that is not available.</summary>

@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Histories;
-
 namespace RaftTorture.Scenarios.Workloads;
 
 /// <summary>Checks whether as many operations succeeded as the plan demands, as Maelstrom's <c>--availability</c> does.</summary>

@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Histories;
-
 namespace RaftTorture.Scenarios.Workloads;
 
 /// <summary>Reads every key after the faults. Several workers read each key, through different nodes, and repeat a read until it succeeds.</summary>

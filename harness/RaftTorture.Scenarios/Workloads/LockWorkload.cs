@@ -1,4 +1,3 @@
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Models;
 
 namespace RaftTorture.Scenarios.Workloads;

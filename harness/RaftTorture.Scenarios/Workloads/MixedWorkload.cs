@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Histories;
-
 namespace RaftTorture.Scenarios.Workloads;
 
 /// <summary>
@@ -44,10 +42,8 @@ public static class MixedWorkload
         Operation WriteOnce(long serial) => new(Functions.Write, $"{OncePrefix}{serial}", Sized(data, serial));
     }
 
-    /// <summary>A value of the largest size that the workload writes.</summary>
     internal static Value LargestValue(ITestData data) => Sized(data, Sizes[0].OneIn - 1);
 
-    /// <summary>Whether a key is one of those that are written once.</summary>
     public static bool IsWrittenOnce(string key) => key.StartsWith(OncePrefix, StringComparison.Ordinal);
 
     /// <summary>Whether a key is that of a <see cref="CasChain"/>.</summary>

@@ -1,4 +1,3 @@
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Objects.Queues;
 
 namespace RaftTorture.Scenarios.Workloads;
@@ -8,7 +7,6 @@ public static class QueueWorkload
 {
     public const string Name = "queue";
 
-    /// <summary>The name of the queue.</summary>
     public const string Key = "test";
 
     public const string Order = "order";

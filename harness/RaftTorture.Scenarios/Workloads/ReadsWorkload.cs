@@ -1,4 +1,3 @@
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Streaming;
 
 namespace RaftTorture.Scenarios.Workloads;

@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Histories;
-
 namespace RaftTorture.Scenarios.Workloads;
 
 /// <content>The reads that staleness does not excuse although they are not settled. Only the order of the writes proves them old.</content>

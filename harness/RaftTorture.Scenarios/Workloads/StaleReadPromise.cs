@@ -1,4 +1,3 @@
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
 
 namespace RaftTorture.Scenarios.Workloads;

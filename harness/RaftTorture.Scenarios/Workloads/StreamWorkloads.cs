@@ -1,4 +1,3 @@
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Objects.Streams;
 
 namespace RaftTorture.Scenarios.Workloads;
@@ -16,7 +15,6 @@ internal static class StreamWorkloads
     public const string Log = "log";
     public const string Watch = "watch";
 
-    /// <summary>The name of the log.</summary>
     public const string LogKey = "test";
 
     /// <summary>All watched keys begin with this.</summary>

@@ -1,4 +1,3 @@
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Transactions;
 
 namespace RaftTorture.Scenarios.Workloads;

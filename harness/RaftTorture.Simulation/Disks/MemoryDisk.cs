@@ -199,7 +199,6 @@ public sealed class MemoryDisk : IDisk
 
     internal IOException PowerFailure() => Inject("the power has failed");
 
-    /// <summary>Creates the exception of a fault, and remembers it.</summary>
     internal IOException Inject(string message) => _lastFault = new IOException(message);
 
     private bool FailsNow(out bool isFirst)

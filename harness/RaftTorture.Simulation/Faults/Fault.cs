@@ -16,7 +16,6 @@ public closed record Fault(int ForMs)
     /// <summary>All nodes lose power at the same time.</summary>
     public sealed record Blackout(int ForMs) : Fault(ForMs);
 
-    /// <summary>The process is paused.</summary>
     public sealed record Pause(FaultTarget Aim, int ForMs) : AimedFault(Aim, ForMs);
 
     /// <summary>The node loses its disk, and restarts with an empty one.</summary>
@@ -49,7 +48,6 @@ public closed record Fault(int ForMs)
         public override string ToString() => $"CutPairs {string.Join(' ', Pairs.Select(pair => $"{pair.A}-{pair.B}"))} for {ForMs} ms";
     }
 
-    /// <summary>Messages of one kind are lost.</summary>
     public sealed record Filter(MessageKind Kind, int DropPermille, int ForMs) : Fault(ForMs);
 
     public sealed record Storm(NetworkConditions Weather, int ForMs) : Fault(ForMs);

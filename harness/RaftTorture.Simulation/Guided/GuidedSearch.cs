@@ -116,7 +116,6 @@ public sealed class GuidedSearch(ulong seed)
 
     private sealed class KnownState
     {
-        /// <summary>The number of runs that reached it.</summary>
         public int Runs { get; set; }
 
         /// <summary>The plan of the shortest passing run that reached it; null if there is none.</summary>

@@ -1,7 +1,6 @@
 namespace RaftTorture.Simulation.Invariants;
 
 /// <summary>A guarantee of Raft.</summary>
-/// <param name="Number">Its number in reports.</param>
 /// <param name="Name">The paper's name for it, where it has one.</param>
 /// <param name="Invariants">The names of the <see cref="Invariant"/>s that check it together.</param>
 /// <param name="Events">The events of a trace that show it; none if no trace can.</param>

@@ -54,7 +54,6 @@ public abstract class Invariant
 
     /// <summary>A node starts.</summary>
     /// <param name="node">Its recovered state.</param>
-    /// <param name="votedFor">Its vote.</param>
     /// <param name="disk">The durable state of its disk.</param>
     public virtual void OnStart(NodeView node, NodeId? votedFor, DurableStateView disk)
     {

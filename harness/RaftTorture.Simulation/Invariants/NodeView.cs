@@ -15,7 +15,6 @@ public sealed record NodeView(NodeId Id, int Incarnation, Role Role, Term Term, 
     /// <summary>The last index of its latest snapshot.</summary>
     public LogIndex SnapshotIndex { get; set; }
 
-    /// <summary>Its current configuration.</summary>
     public Configuration Configuration { get; set; } = Configuration.Empty;
 
     /// <summary>A leader's state for each follower; empty for other roles. This is the node's own array, not a copy.</summary>

@@ -10,7 +10,6 @@ public sealed record ModelBounds
 {
     public required string Name { get; init; }
 
-    /// <summary>The number of voters.</summary>
     public int Nodes { get; init; } = 3;
 
     /// <summary>The highest term. No node starts an election beyond it.</summary>

@@ -19,7 +19,6 @@ internal sealed class NodeBody
     private long _nowMs;
 
     /// <param name="hooks">Hooks that change the node, such as a mutant.</param>
-    /// <param name="diskState">The content of its disk.</param>
     public NodeBody(RaftConfig config, ReplicaHooks hooks, Recovered diskState)
     {
         _hooks = hooks;

@@ -104,6 +104,5 @@ internal sealed record NodeStep(int After, ImmutableArray<int> Sent, int Seen, I
 
 /// <summary>A step as the invariants see it.</summary>
 /// <param name="View">The node after the step.</param>
-/// <param name="IsReadAsked">Whether a client asked it for a read.</param>
 /// <param name="Answered">The indexes at which it answered reads.</param>
 internal sealed record ObservedStep(NodeView View, ImmutableArray<Entry> Applied, bool IsReadAsked, ImmutableArray<LogIndex> Answered);

@@ -151,7 +151,6 @@ internal sealed class InFlightMessage
 {
     private readonly ArrayBufferWriter<byte> _bytes = new();
 
-    /// <summary>The sender.</summary>
     public NodeId From { get; private set; }
 
     /// <summary>The number of the sender's starts when it sent the message.</summary>
@@ -160,7 +159,6 @@ internal sealed class InFlightMessage
     /// <summary>The incarnation of the sender's disk.</summary>
     public Incarnation Incarnation { get; private set; }
 
-    /// <summary>The receiver.</summary>
     public NodeId To { get; private set; }
 
     /// <summary>The number of the receiver's disk. The message is dropped if the receiver has a new disk when it arrives.</summary>

@@ -36,7 +36,6 @@ internal sealed record NodeSetup
     /// <summary>Invariants to check in addition to <see cref="Invariant.All"/>.</summary>
     public ImmutableArray<Invariant> Invariants { get; init; } = [];
 
-    /// <summary>The hooks of all nodes.</summary>
     public ReplicaHooks Hooks { get; init; } = ReplicaHooks.None;
 
     /// <summary>Injects faults at crash points; null if the plan has none.</summary>

@@ -75,7 +75,6 @@ internal sealed partial class SimulatedNode : IOutbox
 
     public bool IsLeader => _replica is { Role: Role.Leader };
 
-    /// <summary>What is durable on its disk.</summary>
     public DurableStateView Storage => _durability.Storage;
 
     /// <summary>The requests that it has received since its start and not answered, oldest first.</summary>

@@ -12,7 +12,6 @@ namespace RaftTorture.Simulation.Points;
 /// plan trigger.
 /// </summary>
 /// <param name="Name">The suffix of its faults' names, such as <c>pieces</c> for <c>in pieces</c>; null for no suffix.</param>
-/// <param name="PlanOf">The plan for a seed.</param>
 /// <param name="Steps">The steps in order, with their start times in milliseconds.</param>
 public sealed record PointScene(string? Name, Func<ulong, RunPlan> PlanOf, params ImmutableArray<(ClusterActivity Step, int AtMs)> Steps)
 {
@@ -54,7 +53,6 @@ public sealed record PointScene(string? Name, Func<ulong, RunPlan> PlanOf, param
     /// <summary>When a step begins, milliseconds.</summary>
     public int StartOf(ClusterActivity step) => Steps.First(each => each.Step == step).AtMs;
 
-    /// <summary>The step at a time.</summary>
     public ClusterActivity StepAt(long ms) => Steps.Last(step => step.AtMs <= ms).Step;
 
     /// <summary>

@@ -40,7 +40,6 @@ public sealed class Coverage(RunPlan plan)
             Note(core, input, effect);
     }
 
-    /// <summary>A client gets the result of a command.</summary>
     internal void Answered(LogCommand logged, KvResult result)
     {
         var command = (logged as LogCommand.InSession)?.Command ?? (logged as LogCommand.Once)?.Command;

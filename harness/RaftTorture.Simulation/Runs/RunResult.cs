@@ -21,7 +21,6 @@ public sealed record RunResult(RunPlan Plan, Finding? Finding, ulong Hash, long 
     /// <summary>The finding, or why the run is unknown, in one sentence; null if the run is valid.</summary>
     public string? Problem => Finding?.Sentence ?? (Undecided is null ? null : $"unknown, {Undecided}");
 
-    /// <summary>The history of the clients.</summary>
     public IReadOnlyList<HistoryEvent> History { get; init; } = [];
 
     /// <summary>All leaders, in order of time.</summary>
@@ -30,7 +29,6 @@ public sealed record RunResult(RunPlan Plan, Finding? Finding, ulong Hash, long 
     /// <summary>The number of messages that the nodes sent.</summary>
     public long Messages { get; init; }
 
-    /// <summary>The number of flushes of all disks.</summary>
     public long Flushes { get; init; }
 
     /// <summary>The number of moments at which nodes were killed or lost power.</summary>

@@ -70,7 +70,6 @@ public sealed partial class SimulatedRun
         return (new SimulatedRun(plan, hooks, coverage).Play(), coverage);
     }
 
-    /// <summary>Runs a plan with a modified node setup.</summary>
     internal static RunResult Of(RunPlan plan, Func<NodeSetup, NodeSetup> change) => new SimulatedRun(plan, change(SetupOf(plan, ReplicaHooks.None)), trace: null).Play();
 
     /// <param name="recovers">Whether the run continues after the fault phase. If not, its history is not checked either.</param>

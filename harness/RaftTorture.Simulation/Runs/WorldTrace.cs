@@ -69,7 +69,6 @@ internal sealed class WorldTrace(RunTrace trace, SimulatedCluster cluster)
     /// <summary>A client sends a request to a node.</summary>
     public void Asked(NodeId node, string what) => Told("Asked", node, what);
 
-    /// <summary>A client gets its answer.</summary>
     public void Answered(NodeId node, string what) => Told("Answered", node, what);
 
     private void Told(string name, NodeId node, string what) => trace.Add(NowNs, name, json =>

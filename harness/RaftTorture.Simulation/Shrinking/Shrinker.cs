@@ -148,7 +148,6 @@ public sealed class Shrinker
 /// Finds the first index that satisfies a condition. An implementation may test indexes out of order and on several cores; the result does not depend
 /// on that.
 /// </summary>
-/// <param name="count">The number of indexes.</param>
 /// <param name="holds">The condition, for an index from 0.</param>
 /// <returns>The lowest index that satisfies it; null if none does, or if the time is up.</returns>
 public delegate int? FirstOf(int count, Func<int, bool> holds);

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace RaftTorture.Systems.Described;
 
 /// <summary>Infers the response rules for reads and writes from responses whose effects are known.</summary>

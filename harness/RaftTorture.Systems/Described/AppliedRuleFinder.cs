@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace RaftTorture.Systems.Described;
 
 /// <summary>Finds the rule in a target file that classified an operation as failed, using the error recorded in the history.</summary>

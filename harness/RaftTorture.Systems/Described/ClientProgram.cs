@@ -13,7 +13,6 @@ namespace RaftTorture.Systems.Described;
 /// <see cref="ClientProgramProtocol"/> defines the lines. If the program exits or does not answer, it is killed and started again for the
 /// next operation, because a program may end when it loses its connection.
 /// </remarks>
-/// <param name="command">The program and its arguments.</param>
 /// <param name="errors">Receives what the program writes to its standard error.</param>
 internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorOutput errors) : IClientProgram
 {
@@ -168,7 +167,6 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
 }
 
 /// <summary>Asks the client program of a node about the node itself, one question at a time.</summary>
-/// <param name="command">The program and its arguments.</param>
 /// <param name="node">The node's name.</param>
 /// <param name="errors">Receives what the program writes to its standard error.</param>
 /// <param name="patience">How long a caller waits for the answer; by default a second.</param>

@@ -4,8 +4,6 @@ using RaftTorture.Checking.Checkers.Logs;
 namespace RaftTorture.Systems.Described;
 
 /// <summary>How to read the committed log of a node.</summary>
-/// <param name="Port">The port to ask.</param>
-/// <param name="Path">The path to request.</param>
 /// <param name="Entries">Where the answer has the list of entries; null if the answer is the list.</param>
 /// <param name="Index">Where an entry has its index; null if entries are counted from 1.</param>
 /// <param name="Key">Where an entry has its key.</param>
@@ -13,7 +11,6 @@ namespace RaftTorture.Systems.Described;
 internal sealed record CommittedLogForm(int Port, TextTemplate Path, JsonPointer? Entries, Extraction? Index, Extraction Key, Extraction Value)
 {
     /// <summary>Parses a node's answer. The result contains either the entries or the reason why there are none.</summary>
-    /// <param name="node">The node.</param>
     /// <param name="answer">Null if none arrived in time.</param>
     public CommittedLog Read(string node, HttpOutcome.Answered? answer) =>
         answer is null ? new CommittedLog(node, [], $"no answer at {Path.Text}")

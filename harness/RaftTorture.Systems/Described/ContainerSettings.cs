@@ -89,7 +89,6 @@ internal sealed record ContainerSettings
 
 /// <summary>A cluster that Docker Compose starts.</summary>
 /// <param name="Files">The full paths of the Compose files. Later ones override earlier ones.</param>
-/// <param name="Nodes">The services that are nodes.</param>
 /// <param name="Ports">By node: maps each port of the target file to the one on which that node listens.</param>
 internal sealed record ComposeCluster(
     ImmutableArray<string> Files,

@@ -98,7 +98,6 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         return target.Command.IsEmpty || files.Any(file => ExternalProgram.Locate(file) is null);
     }
 
-    /// <summary>Creates the system that a target file describes, for one run.</summary>
     public static DescribedSystem Create(TargetFile target, SystemContext context) =>
         new(target.For(RunOf(context)), context.Plan.NodeArguments)
         {
@@ -617,7 +616,6 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 }
 
 /// <summary>The parts of a system that a test has written in C#.</summary>
-/// <param name="Operations">The operations of its clients.</param>
 /// <param name="OpenClient">Gets the node of the client, and all nodes. Null to use the operations of the file.</param>
 /// <param name="ObserveAsync">Asks one of all nodes for its status. Null to ask as the file says.</param>
 internal sealed record CodeHooks(

@@ -140,7 +140,6 @@ internal sealed class HttpFormClient(TargetFile target, NodeEndpoint home, IRead
 internal static class RedirectResolver
 {
     /// <param name="named">A URL, <c>host:port</c>, an address, or a node's name or number; null if none was named.</param>
-    /// <param name="all">All nodes.</param>
     /// <returns>Null if there is no such node.</returns>
     public static NodeEndpoint? NodeOf(string? named, IReadOnlyList<NodeEndpoint> all)
     {

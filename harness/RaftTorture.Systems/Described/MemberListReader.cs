@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json;
 
 namespace RaftTorture.Systems.Described;
@@ -38,7 +37,6 @@ internal sealed partial class MemberListReader
             needsAll ? Resolve(entries, first, all) is not null : entries.Any(entry => Resolve([entry], first, all) is not null));
     }
 
-    /// <param name="node">The node that has answered.</param>
     /// <param name="voters">The text of the field; null if the answer lacks it.</param>
     /// <param name="learners">The text of the learners field; null if the answer lacks it.</param>
     /// <returns>Null if the node lists no voter, or if it is not certain which node an entry means.</returns>

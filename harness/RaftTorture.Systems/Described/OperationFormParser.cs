@@ -182,7 +182,6 @@ internal sealed class OperationFormParser(TemplateParser words, TargetFile targe
         return request;
     }
 
-    /// <param name="own">The placeholders of the operation.</param>
     /// <param name="syntax">Null for the operations of registers and transactions.</param>
     private OperationForm Operation(
         string f, YamlFieldReader fields, string[] own, OperationSyntax? syntax = null, bool canBeLearned = false)

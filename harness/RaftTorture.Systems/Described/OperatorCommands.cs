@@ -87,7 +87,6 @@ internal static class OperatorCommands
         return null;
     }
 
-    /// <summary>Whether the file has the command that this kind of fault needs.</summary>
     public static bool Has(TargetFile target, FaultKind kind) => kind switch
     {
         FaultKind.Transfer => target.Operator.ContainsKey(Transfer),

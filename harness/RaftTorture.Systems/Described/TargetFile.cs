@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text;
 using RaftTorture.Protobuf;
 using RaftTorture.Scenarios.Nodes;
 
@@ -252,8 +250,6 @@ internal sealed record LeaderForm(OperationForm Request, Condition When, Extract
 internal sealed record DigestForm(OperationForm Request, Extraction Value, Extraction Applied);
 
 /// <summary>How to read the wall clock of a node.</summary>
-/// <param name="Port">The port to ask.</param>
-/// <param name="Path">The path to request.</param>
 /// <param name="Time">Where the answer has the time; null for its Date header.</param>
 internal sealed record ClockReadingForm(int Port, TextTemplate Path, Extraction? Time)
 {
@@ -276,7 +272,6 @@ internal sealed record ClockReadingForm(int Port, TextTemplate Path, Extraction?
 
 /// <summary>How to send an operation over HTTP or gRPC, and how to interpret the answers.</summary>
 /// <param name="Method">Such as <c>PUT</c>.</param>
-/// <param name="Port">The port.</param>
 /// <param name="Path">The path, including the query; or the gRPC method.</param>
 /// <param name="Headers">By name.</param>
 /// <param name="Body">Null for none.</param>

@@ -9,7 +9,6 @@ namespace RaftTorture.Systems.Described;
 /// as the default; <c>{version}</c> has no default. If the file has neither, the text after the @ must be a folder, which is a
 /// <see cref="Checkout"/>, or the path of a program, which replaces the one in <c>command</c>.
 /// </summary>
-/// <param name="File">The path of the file.</param>
 /// <param name="Version">A version, a folder, the path of a program, or null for the default.</param>
 internal sealed partial record TargetSource(string File, string? Version)
 {

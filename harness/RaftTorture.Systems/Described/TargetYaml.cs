@@ -32,7 +32,6 @@ internal static class TargetYaml
     private const int MaxLivenessSeconds = 86_400;
 
     /// <param name="yaml">The content of the file.</param>
-    /// <param name="path">The path of the file.</param>
     /// <param name="inCode">The description given in C# code, whose ports, command and operations the file may then omit; otherwise
     /// null.</param>
     /// <param name="mayBeIncomplete">Whether it may lack what <c>target check</c> can find by experiment.</param>

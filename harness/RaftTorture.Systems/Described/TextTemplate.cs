@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 
 namespace RaftTorture.Systems.Described;
@@ -29,7 +28,6 @@ internal sealed partial record TextTemplate(string Text)
     public string? Unknown(IReadOnlyDictionary<string, string> words) =>
         Placeholder().Matches(Text).Select(match => match.Groups["word"].Value).FirstOrDefault(word => Find(word, words) is null);
 
-    /// <summary>Whether it has a placeholder, in any encoding.</summary>
     public bool Uses(string word) => Placeholder().Matches(Text).Any(match => match.Groups["word"].Value.Split('.')[0] == word);
 
     /// <summary>The first text in braces that would be a placeholder in lower case and without spaces; null if there is none.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using RaftTorture.Running.Files;
 using YamlDotNet.RepresentationModel;
 
@@ -7,7 +6,6 @@ namespace RaftTorture.Systems.Described;
 /// <summary>Reads the fields of a YAML mapping. Errors contain the line.</summary>
 /// <param name="file">The file name for messages.</param>
 /// <param name="what">What the mapping describes, for messages.</param>
-/// <param name="node">The mapping.</param>
 internal sealed class YamlFieldReader(string file, string what, YamlNode node)
 {
     private readonly YamlMappingNode _fields =
@@ -78,7 +76,6 @@ internal sealed class YamlFieldReader(string file, string what, YamlNode node)
     public YamlFieldReader? FieldsUnlessEmpty(string name) =>
         Find(name) is YamlScalarNode { Value: "" or "~" or "null" } ? null : Fields(name);
 
-    /// <summary>The fields of a list item.</summary>
     public YamlFieldReader FieldsOf(YamlNode item, string what) => new(file, what, item);
 
     /// <exception cref="PlanException">The value is not a text.</exception>

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
-using System.Text;
 using RaftTorture.Running.Lockstep;
 
 namespace RaftTorture.Systems.Http;

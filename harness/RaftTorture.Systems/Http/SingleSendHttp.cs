@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Http.Headers;
-using System.Text;
 using Google.Protobuf.Reflection;
 using RaftTorture.Running;
 using RaftTorture.Running.Lockstep;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using RaftTorture.Scenarios.Nodes;
 
 namespace RaftTorture.Systems.Redis;

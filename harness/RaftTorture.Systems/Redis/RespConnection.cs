@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text;
-
 namespace RaftTorture.Systems.Redis;
 
 /// <summary>A connection in Redis's protocol (RESP2), for one command at a time.</summary>

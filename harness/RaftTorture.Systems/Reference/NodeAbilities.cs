@@ -44,7 +44,6 @@ public sealed record NodeAbilities(bool HasAdminPort, bool Compacts)
 
     /// <summary>The arguments that set how often a node snapshots, except for options that the user has set or the program does not know.</summary>
     /// <param name="threshold">The number of entries between snapshots, 0 for never. Null uses the node's default.</param>
-    /// <param name="userArguments">The arguments that the user has set.</param>
     /// <remarks>Few entries are kept after a snapshot, so that followers that were briefly away need the snapshot.</remarks>
     internal string[] SnapshotArguments(int? threshold, IReadOnlyList<string> userArguments)
     {

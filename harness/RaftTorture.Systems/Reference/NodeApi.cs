@@ -1,6 +1,5 @@
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
-using System.Text;
 using System.Text.Json;
 using RaftTorture.Kv.Api;
 using RaftTorture.Running.Lockstep;

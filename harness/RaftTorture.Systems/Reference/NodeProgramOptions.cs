@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace RaftTorture.Systems.Reference;
 
 /// <summary>The programs or images that the user named for the nodes; null where none was named.</summary>

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using RaftTorture.Client;
 using RaftTorture.Kv;
 

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.Text;
 
 namespace RaftTorture.Systems.ZooKeeper;
 
@@ -14,7 +13,6 @@ internal sealed class ZooKeeperSession : IDisposable
     private const int CreateRequest = 1, GetDataRequest = 4, SetDataRequest = 5, PingRequest = 11;
     private const int AllPermissions = 31;
 
-    /// <summary>The id of every ping.</summary>
     private const int PingId = -2;
 
     /// <summary>The number of pings per session timeout, as in the official client.</summary>

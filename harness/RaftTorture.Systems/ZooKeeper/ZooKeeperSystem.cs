@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Text;
-
 namespace RaftTorture.Systems.ZooKeeper;
 
 /// <summary>Apache ZooKeeper 3.8 as packaged by Debian. It replicates with the ZAB protocol.</summary>

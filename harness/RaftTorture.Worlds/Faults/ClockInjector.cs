@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using RaftTorture.Worlds.Faults.Clocks;
 
 namespace RaftTorture.Worlds.Faults;

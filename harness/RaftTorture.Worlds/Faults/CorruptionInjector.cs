@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios;

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-
 namespace RaftTorture.Worlds.Faults;
 
 /// <summary>Limits the processor time of nodes, optionally from their start, and removes the limit.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-
 namespace RaftTorture.Worlds.Faults;
 
 /// <summary>Injects and heals the faults that a system or a user defines. Each fault is confirmed by its own probe.</summary>

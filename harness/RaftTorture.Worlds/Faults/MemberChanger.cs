@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using RaftTorture.Kv.Api;
 
 namespace RaftTorture.Worlds.Faults;

@@ -48,7 +48,6 @@ internal sealed class SystemCallPointInjector(InjectorContext context) : IInject
     };
 
     /// <summary>Injects the fault while nodes start for the first time, and restarts those that died.</summary>
-    /// <param name="startAsync">Starts all nodes.</param>
     /// <exception cref="ClusterException">A node fails to restart.</exception>
     public async Task StrikeStartAsync(Fault.StrikePoint fault, Func<Task> startAsync, CancellationToken cancellation)
     {

@@ -23,7 +23,6 @@ internal sealed class FileTree
 
     public void AddFile(string place, string source) => _leaves[Relative(place)] = new(TarEntryType.RegularFile, Source: source);
 
-    /// <summary>Adds all files below a directory.</summary>
     public void AddDirectory(string place, string source)
     {
         foreach (var file in Directory.EnumerateFiles(source, "*", SearchOption.AllDirectories))
@@ -51,7 +50,6 @@ internal sealed class FileTree
         return Convert.ToHexStringLower(hash.GetHashAndReset())[..12];
     }
 
-    /// <summary>Writes the tree as a tar archive.</summary>
     public async Task WriteAsync(Stream archive, CancellationToken cancellation)
     {
         await using var writer = new TarWriter(archive, TarEntryFormat.Pax, leaveOpen: true);

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Net;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Scenarios;
 using RaftTorture.Systems.Reference;

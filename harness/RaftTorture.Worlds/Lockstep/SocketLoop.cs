@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Net;
 using System.Net.Sockets;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Ports;

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text;
 using RaftTorture.Linux.Clocks;
 using RaftTorture.Linux.Namespaces;
@@ -50,7 +49,6 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
         "TERM_PROGRAM_VERSION", "TMUX", "TMUX_PANE", "SSH_CLIENT", "SSH_CONNECTION", "SSH_TTY", "XDG_SESSION_ID", "WINDOWID",
     ];
 
-    /// <summary>The limits on the CPU time of one step.</summary>
     private static readonly TimeSpan StepLimit = TimeSpan.FromMilliseconds(250), RestlessLimit = TimeSpan.FromMilliseconds(2);
 
     /// <summary>The shortest real time for which a node without a timekeeper runs.</summary>

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Files;

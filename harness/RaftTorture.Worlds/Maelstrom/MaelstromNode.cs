@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using RaftTorture.Running.Files;

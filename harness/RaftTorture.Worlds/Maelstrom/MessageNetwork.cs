@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Linux.Packets;
 using RaftTorture.Scenarios;
@@ -91,7 +90,6 @@ internal sealed class MessageNetwork : IAsyncDisposable
     }
 
     /// <summary>Counts the messages that were sent, delivered or not, as Maelstrom does. Services count as servers.</summary>
-    /// <param name="operations">The number of operations of clients.</param>
     public Verdict Summarize(int operations)
     {
         var (clients, servers) = (Interlocked.Read(ref _clientMessages), Interlocked.Read(ref _serverMessages));

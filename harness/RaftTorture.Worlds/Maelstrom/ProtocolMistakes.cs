@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-
 namespace RaftTorture.Worlds.Maelstrom;
 
 /// <summary>The ways in which a node can violate the protocol.</summary>

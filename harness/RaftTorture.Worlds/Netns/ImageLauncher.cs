@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using RaftTorture.Linux.Containers;
 
 namespace RaftTorture.Worlds.Netns;

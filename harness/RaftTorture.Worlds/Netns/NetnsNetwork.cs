@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net;
 using RaftTorture.Linux.Namespaces;
 using RaftTorture.Linux.Programs;
 

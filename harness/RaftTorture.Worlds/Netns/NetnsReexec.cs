@@ -36,7 +36,6 @@ public static class NetnsReexec
     /// <summary>Whether a user other than root created the namespaces. They then have only that one user, and no loop devices.</summary>
     public static bool IsWithoutRoot => File.ReadAllText("/proc/self/uid_map").Trim().EndsWith(" 1", StringComparison.Ordinal);
 
-    /// <summary>The number of the PID namespace of this process.</summary>
     public static string PidNamespace => string.Concat((new FileInfo("/proc/self/ns/pid").LinkTarget ?? "").Where(char.IsAsciiDigit));
 
     /// <summary>Restarts the program in new namespaces and exits with its exit code. Returns only if the process is already inside.</summary>

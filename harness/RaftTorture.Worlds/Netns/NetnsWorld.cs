@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Clocks.Faketime;
 using RaftTorture.Linux.Disks;

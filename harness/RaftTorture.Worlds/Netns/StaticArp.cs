@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace RaftTorture.Worlds.Netns;
 
 /// <summary>Fixed MAC addresses and permanent ARP entries, as text for <c>ip -batch</c>.</summary>

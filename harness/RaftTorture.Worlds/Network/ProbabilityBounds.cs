@@ -11,7 +11,6 @@ internal static class ProbabilityBounds
     private const double LogOdds = 14.5;
 
     /// <summary>The minimum and maximum plausible number of events among a number of samples. The minimum is at least 1.</summary>
-    /// <param name="percent">The probability of the event.</param>
     public static (int Least, int Most) Range(int count, double percent, double correlationPercent)
     {
         var (share, worth) = (percent / 100, Worth(correlationPercent));

@@ -22,7 +22,6 @@ internal interface INode
 
     IAdminApi Admin { get; }
 
-    /// <summary>Whether the node is ready.</summary>
     Task<bool> IsHealthyAsync(CancellationToken cancellation) => Api.IsHealthyAsync(cancellation);
 
     /// <summary>Sends a signal to the running process, if there is one, and records its effect on the node.</summary>
@@ -67,7 +66,6 @@ internal interface INodeProcess
     /// <summary>Whether the harness has stopped it, or applied a fault that may crash a correct node, such as a failing disk.</summary>
     bool IsEndExpected { get; set; }
 
-    /// <summary>Whether the harness has paused it.</summary>
     bool IsPaused { get; set; }
 
     /// <summary>Whether it runs, and has not been ready yet.</summary>

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Globalization;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Masking;

@@ -131,7 +131,6 @@ internal static class PrivateDirectory
         }
     }
 
-    /// <summary>Removes the directory if it is empty.</summary>
     public static void RemoveIfEmpty(string path)
     {
         try

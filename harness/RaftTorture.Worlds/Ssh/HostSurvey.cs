@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net;
 using System.Net.Sockets;
 
 namespace RaftTorture.Worlds.Ssh;
@@ -9,7 +8,6 @@ namespace RaftTorture.Worlds.Ssh;
 /// </summary>
 /// <param name="Platform">As .NET names it, such as <c>linux-x64</c>.</param>
 /// <param name="Address">The address at which ssh has reached the host, as the host sees it. It is the address of the node.</param>
-/// <param name="SshPort">The port of that connection.</param>
 internal sealed record HostSurvey(string Name, string Platform, IPAddress Address, int SshPort)
 {
     /// <summary>The prefix of a run's directory on a host. The directory is locked while the run is alive.</summary>

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.IO.Compression;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Hosts;

@@ -33,7 +33,6 @@ internal sealed class HttpServer : IAsyncDisposable
     /// <param name="maxConnections">Further connections are closed.</param>
     /// <param name="maxBodyBytes">Maximum size of a request body.</param>
     /// <param name="tls">If set, clients need a certificate of the cluster's CA.</param>
-    /// <param name="handle">Handles a request.</param>
     /// <param name="unauthenticatedConnections">Limits connections without the admin token; null if the port needs no token.</param>
     public HttpServer(IPEndPoint endpoint, int maxConnections, long maxBodyBytes, ClusterTls? tls, RequestDelegate handle, UnauthenticatedConnections? unauthenticatedConnections = null)
     {

@@ -7,7 +7,6 @@ internal static class CommandLine
 {
     public static bool AsksForHelp(IReadOnlyList<string> arguments) => arguments.Contains("--help") || arguments.Contains("-h");
 
-    /// <summary>The help text.</summary>
     public static string Help()
     {
         var text = new StringBuilder("usage: RaftTorture.Node --id n1 --data DIR --client-port PORT --peer-port PORT [option]...\n\n");

@@ -76,10 +76,8 @@ internal sealed record NodePorts
     /// <summary>Address of the client port and the peer port.</summary>
     public IPAddress Bind { get; init; } = IPAddress.Loopback;
 
-    /// <summary>The HTTP port for clients.</summary>
     public int? ClientPort { get; init; }
 
-    /// <summary>The port for peers.</summary>
     public int? PeerPort { get; init; }
 
     /// <summary>The address that this node announces to peers that do not know it; null for the bound one.</summary>
@@ -89,7 +87,6 @@ internal sealed record NodePorts
 
     public int? AdminPort { get; init; }
 
-    /// <summary>The file that holds the admin token.</summary>
     public string? AdminTokenFile { get; init; }
 
     /// <summary>The environment variable that holds the admin token, instead of a file.</summary>

@@ -77,5 +77,4 @@ internal static class GreetingCodec
 /// <param name="Address">
 /// The sender's listening address, or null. A joining node needs it to reply to a leader whose address it does not know yet.
 /// </param>
-/// <param name="ClusterId">Id of its cluster.</param>
 internal sealed record Greeting(NodeId From, Incarnation Incarnation, DnsEndPoint? Address, string ClusterId);

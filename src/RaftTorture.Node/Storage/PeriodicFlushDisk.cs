@@ -20,7 +20,6 @@ internal sealed class PeriodicFlushDisk : DelegatingDisk, IDisposable
     private readonly ManualResetEventSlim _end = new();
     private readonly Thread _thread;
 
-    /// <param name="disk">The underlying disk.</param>
     /// <param name="intervalMs">Pause between flushes, in milliseconds.</param>
     public PeriodicFlushDisk(IDisk disk, int intervalMs)
         : base(disk)

@@ -1,7 +1,6 @@
 namespace RaftTorture.Replica.Storage;
 
 /// <summary>A disk that replaces the flush of another disk, for example with a slower or a broken one.</summary>
-/// <param name="disk">The underlying disk.</param>
 /// <param name="flush">Called instead of each flush of a file.</param>
 public sealed class FlushOverrideDisk(IDisk disk, Action<IDiskFile> flush) : DelegatingDisk(disk)
 {

@@ -13,7 +13,6 @@ internal static class LogBatch
     public static uint ChecksumAt(uint crc, long segment, long offset, int lengthBytes) =>
         Crc32C.With(Crc32C.With(Crc32C.With(crc, (ulong)segment), (ulong)offset), (ulong)lengthBytes);
 
-    /// <summary>The checksum stored in the batch at an offset.</summary>
     public static uint ChecksumOf(ReadOnlySpan<byte> file, int offset) => BinaryPrimitives.ReadUInt32LittleEndian(file[(offset + 8)..]);
 
     /// <summary>The records of the batch at an offset; empty if there is no complete and valid batch.</summary>

@@ -30,7 +30,6 @@ public sealed class LogStore : IDisposable
         _last = last;
     }
 
-    /// <summary>The number of segment files.</summary>
     public int SegmentCount => _segments.Count;
 
     /// <summary>Writes a hard state and entries, in this order. They are durable once the next <see cref="Flush"/> has returned.</summary>
@@ -54,7 +53,6 @@ public sealed class LogStore : IDisposable
     }
 
     /// <summary>Records the disk of a member. Durable with the next <see cref="Flush"/>.</summary>
-    /// <param name="node">The member.</param>
     /// <param name="joinedAt">Index of the entry that added it.</param>
     /// <param name="incarnation">The id of its data directory.</param>
     public void BindDisk(NodeId node, LogIndex joinedAt, Incarnation incarnation)
@@ -136,7 +134,6 @@ public sealed class LogStore : IDisposable
         }
     }
 
-    /// <summary>Opens a recovered log to continue it.</summary>
     internal static LogStore Open(IDisk disk, StorageOptions options, SnapshotStore snapshots, RecoveredLog recovered)
     {
         var segments = LogSegments.Resume(disk, options.SegmentBytes, recovered);

@@ -1,7 +1,6 @@
 namespace RaftTorture.Replica.Storage;
 
 /// <summary>The header of a log segment. See <see cref="StorageFormat"/>.</summary>
-/// <param name="Segment">The segment's number.</param>
 /// <param name="Incarnation">The id of the data directory, which detects files from another directory.</param>
 /// <param name="PreviousBytes">Length of the previous segment when it was closed, which detects that its end was lost.</param>
 internal readonly record struct SegmentHeader(long Segment, Incarnation Incarnation, long PreviousBytes)

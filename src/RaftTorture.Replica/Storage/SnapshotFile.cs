@@ -1,8 +1,6 @@
 namespace RaftTorture.Replica.Storage;
 
 /// <summary>Reads a snapshot file and verifies every byte. See <see cref="StorageFormat"/>.</summary>
-/// <param name="file">The open file.</param>
-/// <param name="path">Its path, for messages.</param>
 internal sealed class SnapshotFile(IDiskFile file, string path)
 {
     public const int BlockHeaderBytes = 8;

@@ -166,6 +166,5 @@ public sealed class SnapshotStore : IDisposable
 }
 
 /// <summary>A chunk of a snapshot file, to be sent to another node.</summary>
-/// <param name="Bytes">The bytes of the chunk.</param>
 /// <param name="IsLast">Whether the file ends with this chunk.</param>
 public readonly record struct SnapshotPiece(ReadOnlyMemory<byte> Bytes, bool IsLast);

@@ -4,7 +4,6 @@ namespace RaftTorture.Replica.Storage;
 /// Part of the log was durable once and cannot be read now. The node must not start, because it may have lost votes and entries that it
 /// promised to keep.
 /// </summary>
-/// <param name="path">The file.</param>
 /// <param name="offset">Position of the first unreadable byte.</param>
 /// <param name="reason">What is wrong.</param>
 public sealed class CorruptLogException(string path, long offset, string reason) : Exception(
@@ -20,7 +19,6 @@ public sealed class CorruptLogException(string path, long offset, string reason)
 /// <summary>
 /// A snapshot was durable once and cannot be read now. The node must not start, because the log before the snapshot may be deleted.
 /// </summary>
-/// <param name="path">The file.</param>
 /// <param name="offset">Position of the first unreadable byte.</param>
 /// <param name="reason">What is wrong.</param>
 public sealed class CorruptSnapshotException(string path, long offset, string reason) : Exception(

@@ -154,7 +154,6 @@ internal static class ConfigurationJson
         End(json);
     }
 
-    /// <summary>The new configuration.</summary>
     public static void WriteResult(Utf8JsonWriter json, Configuration configuration)
     {
         Begin(json);
@@ -164,12 +163,8 @@ internal static class ConfigurationJson
 
     private static IEnumerable<(NodeId Node, string Action)> Changes(Configuration from, Configuration to)
     {
-        foreach (var member in to.Members)
-        {
-            if (from.Find(member.Id)?.IsVoter != member.IsVoter)
-                yield return (member.Id, member.IsVoter ? "AddNewServer" : "AddLearner");
-        }
-
+        foreach (var member in to.Members.Where(member => from.Find(member.Id)?.IsVoter != member.IsVoter))
+            yield return (member.Id, member.IsVoter ? "AddNewServer" : "AddLearner");
         foreach (var gone in from.Members.Where(member => to.Find(member.Id) is null))
             yield return (gone.Id, "RemoveServer");
     }

@@ -13,7 +13,6 @@ public static class EdnPrinter
         Value.Items items => $"[{string.Join(' ', items.Content.Select(Of))}]",
     };
 
-    /// <summary>A quoted string.</summary>
     public static string Text(string content)
     {
         var text = new StringBuilder(content.Length + 2).Append('"');

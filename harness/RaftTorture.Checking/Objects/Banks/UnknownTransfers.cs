@@ -29,7 +29,6 @@ internal sealed class UnknownTransfers
     public IEnumerable<int> Each(BankConfiguration from, int end) => _bySum.Keys.Select(sum => Find(from, end, sum)).Where(transfer => transfer >= 0);
 
     /// <returns>The first transfer with this sum that may happen next, or -1.</returns>
-    /// <param name="besides">A transfer to exclude.</param>
     public int Find(BankConfiguration from, int end, ulong sum, int besides = -1)
     {
         if (!_bySum.TryGetValue(sum, out var transfers))

@@ -61,7 +61,6 @@ public readonly struct CounterModel : IModel<long>
         : e.Value is Value.Nil ? e with { Value = Value.Of(0) }
         : Spellings.Require(e, e.Value is Value.Number, "a number");
 
-    /// <summary>The amount that a call adds.</summary>
     internal static long Amount(Call call) => call.F switch
     {
         "add" => Arguments.Number(call),

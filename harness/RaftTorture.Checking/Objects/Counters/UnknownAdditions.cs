@@ -30,7 +30,6 @@ internal sealed class UnknownAdditions
     /// <summary>How many of each amount have happened.</summary>
     public ReadOnlySpan<int> Happened => _happened;
 
-    /// <summary>The sum of the unknown additions that have happened.</summary>
     public long Sum { get; private set; }
 
     /// <param name="times">1 to apply the addition, -1 to undo it.</param>

@@ -7,7 +7,6 @@ namespace RaftTorture.Checking.Models;
 /// <summary>The state of a lock with fencing tokens.</summary>
 /// <param name="Holder">The process that holds it, or -1.</param>
 /// <param name="Token">The last token, or a lower bound if it is unknown.</param>
-/// <param name="IsKnown">Whether the token is known.</param>
 public readonly record struct FencedLockState(int Holder, long Token, bool IsKnown);
 
 /// <summary>

@@ -58,7 +58,6 @@ internal sealed class FifoPairSearch
     /// <summary>Pairs and dequeues of the empty queue, in their order.</summary>
     private readonly List<Pair> _order = [];
 
-    /// <summary>The latest invocation of a paired dequeue.</summary>
     private int _latestDequeue = None;
 
     /// <summary>See <see cref="NoteFailure"/>.</summary>

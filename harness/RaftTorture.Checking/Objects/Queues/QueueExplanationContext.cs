@@ -10,7 +10,6 @@ internal sealed class QueueExplanationContext
     private readonly ILookup<Value, Call> _dequeues;
     private readonly HashSet<Value> _initial;
 
-    /// <param name="initial">The initial content of the queue.</param>
     public QueueExplanationContext(ModelExplanationContext evidence, IEnumerable<Value> initial)
     {
         _evidence = evidence;

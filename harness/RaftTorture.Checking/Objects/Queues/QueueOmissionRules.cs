@@ -32,7 +32,6 @@ internal sealed class QueueOmissionRules : IOmissionRules
     private bool AreUnique { get; } = true;
 
     /// <param name="known">All calls up to the culprit's completion, in order of invocation.</param>
-    /// <param name="startsEmpty">Whether the queue is empty at first.</param>
     public static IOmissionRules Of(IReadOnlyList<Call> known, bool startsEmpty) =>
         startsEmpty && new QueueOmissionRules(known) is { AreUnique: true } memory ? memory : new GenericOmissionRules(known);
 

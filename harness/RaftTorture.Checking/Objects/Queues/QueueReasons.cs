@@ -8,7 +8,6 @@ namespace RaftTorture.Checking.Objects.Queues;
 /// </summary>
 internal static class QueueReasons
 {
-    /// <param name="isOrdered">Whether the queue is FIFO.</param>
     public static Reason? Find(QueueExplanationContext evidence, bool isOrdered) =>
         NeverEnqueued(evidence) ?? DequeuedTwice(evidence) ?? (HoldsNull(evidence) ? null : Misplaced(evidence, isOrdered));
 

@@ -44,7 +44,6 @@ internal sealed class QueueValues
     /// <summary>The first dequeue of a value that had been dequeued before or had not been enqueued yet, or <see cref="None"/>.</summary>
     public int Broken { get; private set; } = None;
 
-    /// <summary>The values that were in the queue.</summary>
     public IReadOnlyList<int> Values { get; }
 
     /// <summary>The dequeues that found the queue empty.</summary>

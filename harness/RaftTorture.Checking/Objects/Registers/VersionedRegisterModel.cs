@@ -3,8 +3,6 @@ using RaftTorture.Checking.Objects.Registers;
 namespace RaftTorture.Checking.Models;
 
 /// <summary>The state of a versioned register.</summary>
-/// <param name="Content">Its value.</param>
-/// <param name="Version">The number of updates.</param>
 public readonly record struct VersionedRegisterState(Value Content, long Version);
 
 /// <summary>

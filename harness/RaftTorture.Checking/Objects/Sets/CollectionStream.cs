@@ -108,7 +108,6 @@ internal sealed class StreamedElement(Value content, long addedFrom)
     /// <summary>Position of the completion of its addition.</summary>
     public long AcknowledgedAt { get; set; } = long.MaxValue;
 
-    /// <summary>Whether a read has returned it.</summary>
     public bool IsSeen { get; set; }
 
     /// <summary>The last read that returned it, as the position of its completion.</summary>

@@ -219,7 +219,6 @@ internal static class RealTimeConflicts
 internal static class GrowOnlyExplainer
 {
     /// <param name="key">All calls of the key, which are known not to be linearizable.</param>
-    /// <param name="collection">The collection with all its elements.</param>
     /// <param name="limits">If they are reached, the result so far is returned.</param>
     public static Violation Of(KeyCalls key, GrowingObject collection, CheckLimits limits)
     {

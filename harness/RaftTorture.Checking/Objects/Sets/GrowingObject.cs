@@ -4,7 +4,6 @@ namespace RaftTorture.Checking.Objects.Sets;
 
 /// <summary>A collection with all elements of its whole history. The explanation of a violation needs them, the verdict does not.</summary>
 /// <param name="F">The function that adds an element.</param>
-/// <param name="Additions">All additions in the history.</param>
 internal sealed record GrowingObject(string F, Growth Growth, Additions Additions)
 {
     /// <summary>All reads, in order of invocation.</summary>
@@ -100,7 +99,6 @@ internal sealed class Additions
     private readonly Dictionary<Value, Call> _callOf = [];
     private readonly Dictionary<Value, Call> _failed = [];
 
-    /// <param name="calls">The calls of one key.</param>
     /// <param name="f">The function that adds an element.</param>
     public Additions(IEnumerable<Call> calls, string f)
     {

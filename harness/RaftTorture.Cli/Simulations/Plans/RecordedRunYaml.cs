@@ -105,7 +105,6 @@ internal sealed record RecordedRun(RunPlan Plan, Mutant? Mutant, ulong? Hash)
     /// <summary>Names the run for people.</summary>
     public string Title => $"seed {Plan.Seed}, {Mutant?.ToString() ?? "correct nodes"}";
 
-    /// <summary>Names the run in the names of files.</summary>
     public string FileName => $"{Plan.Seed}{(Mutant is null ? "" : $"-{Mutant.Id}")}";
 
     public ReplicaHooks Hooks => MutantCatalog.HooksOf(Mutant);

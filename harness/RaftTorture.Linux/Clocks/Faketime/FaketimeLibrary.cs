@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Programs;
 
@@ -11,7 +10,6 @@ internal sealed record FaketimeLibrary(string? Path)
 {
     private const string FileName = "libfaketimeMT.so.1";
 
-    /// <summary>The command that installs it.</summary>
     private const string Remedy = "apt-get install libfaketime";
 
     /// <summary>The limits of libfaketime. They are shown before a run, so that an unaffected clock is no surprise.</summary>

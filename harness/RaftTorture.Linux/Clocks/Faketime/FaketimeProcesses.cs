@@ -1,4 +1,3 @@
-using System.Globalization;
 using RaftTorture.Linux.Processes;
 
 namespace RaftTorture.Linux.Clocks.Faketime;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Processes;
 

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Text;
 using System.Text.Json.Nodes;
 
 namespace RaftTorture.Reporting.Messages.Encodings;

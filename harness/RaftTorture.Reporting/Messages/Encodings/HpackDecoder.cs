@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace RaftTorture.Reporting.Messages.Encodings;
 
 /// <summary>Decodes the headers of one direction of an HTTP/2 connection (RFC 7541). The decoder of .NET is not public.</summary>

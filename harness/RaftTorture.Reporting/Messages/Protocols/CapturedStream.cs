@@ -65,7 +65,6 @@ internal sealed class CapturedStream
     public long? NextBurstAfter(long offset) =>
         CountUpTo(_burstStarts, offset) is var next && next < _burstStarts.Count ? _burstStarts[next] : null;
 
-    /// <summary>Whether the captured bytes of a burst end at this offset.</summary>
     public bool IsBurstEnd(long offset) => ReadAt(offset).IsEmpty || _burstStarts.BinarySearch(offset) >= 0;
 
     private static int CountUpTo(List<long> sorted, long value) => sorted.BinarySearch(value) is var at && at >= 0 ? at + 1 : ~at;

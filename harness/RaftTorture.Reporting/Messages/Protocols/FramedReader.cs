@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using RaftTorture.Reporting.Messages.Encodings;

@@ -54,7 +54,6 @@ public sealed class RecordedFaults
     /// <summary>
     /// Writes the given faults and their heals as steps. They keep their timing, except that long fault-free periods are shortened.
     /// </summary>
-    /// <param name="waitFactor">Multiplies all waits.</param>
     /// <param name="requiresService">Whether clients must be served after each fault and heal.</param>
     public ImmutableArray<ScenarioStep> Scenario(IEnumerable<int> kept, double waitFactor = 1, bool requiresService = false)
     {

@@ -20,7 +20,6 @@ public closed record ScenarioStep
         Repeat => "repeat",
     };
 
-    /// <summary>The nodes and roles that it names.</summary>
     public ImmutableArray<string> Named => this is Inject inject ? FaultTarget.NodesOf(inject.Fault) : (this as Heal)?.Nodes ?? [];
 
     /// <exception cref="PlanException">A step is malformed. The message has the wrong part and the valid values.</exception>

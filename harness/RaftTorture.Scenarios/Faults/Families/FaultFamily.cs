@@ -8,8 +8,6 @@ namespace RaftTorture.Scenarios.Faults;
 public delegate DrawFault DrawAmong(Plan plan, ImmutableArray<string> targets);
 
 /// <summary>A family of faults.</summary>
-/// <param name="Name">The name in <c>--nemesis</c>.</param>
-/// <param name="Kind">The kind of all its faults.</param>
 /// <param name="Targets">What a plan can restrict it to: node targets, or the shapes of partitions; empty if there is no choice.</param>
 public sealed record FaultFamily(string Name, FaultKind Kind, ImmutableArray<string> Targets, DrawAmong Among)
 {

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using RaftTorture.Checking.Histories;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Scenarios.Faults.Paced;
@@ -62,7 +61,6 @@ internal sealed class PacedLoad(Plan plan, Workload workload) : IGenerator<Opera
     /// <summary>Whether the key that bursts and probes read was written after a moment, or the workload has no such keys.</summary>
     public bool IsLatestKeyAfter(long sinceNs) => workload.WriteOnce is null || _latest?.SentNs > sinceNs;
 
-    /// <summary>How long an election takes.</summary>
     public long ElectionNs { set => Volatile.Write(ref _electionNs, value); }
 
     /// <summary>Whether one of the nodes has acknowledged a write that began after the given time.</summary>

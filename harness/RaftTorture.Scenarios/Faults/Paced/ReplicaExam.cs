@@ -51,7 +51,6 @@ public sealed class ReplicaExam
     /// Ends the workload, makes each of the nodes the leader in turn, and reads keys from it. It may leave faults active.
     /// </summary>
     /// <param name="nodes">Empty to read from any node.</param>
-    /// <param name="keys">The keys of the history.</param>
     /// <param name="examined">
     /// Called for each node that responded, with its name, the number of keys that it returned, and the number of all keys.
     /// </param>

@@ -119,7 +119,6 @@ internal sealed partial class Scene(Plan plan, PacedLoad load, ClusterTraits tra
     /// <summary>How often the run has had this situation, this time included.</summary>
     public int TimesBegun => _attempts.Count(attempt => attempt.Situation == _situation);
 
-    /// <summary>Whether a node was elected in this situation.</summary>
     public bool HasLed(string node) => _electedInSituation.Contains(node);
 
     /// <returns>The cause to record with the fault.</returns>

@@ -31,7 +31,6 @@ public static class FamilyGroups
     }
 
     /// <summary>The groups in order, each a list of family indexes. A round contains every family once, and each round is shuffled again.</summary>
-    /// <param name="count">The number of families.</param>
     /// <param name="periods">The number of turns. Each family is in at least one of them.</param>
     /// <param name="random">Shuffles the families.</param>
     public static ImmutableArray<ImmutableArray<int>> Divide(int count, int periods, SeededRandom random)

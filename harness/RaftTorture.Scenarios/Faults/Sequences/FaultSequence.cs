@@ -4,7 +4,6 @@ namespace RaftTorture.Scenarios.Faults.Sequences;
 /// A sequence of faults in a fixed order. Each stage starts when the earlier ones have taken effect, which random faults alone would hardly ever
 /// achieve.
 /// </summary>
-/// <param name="Name">The name in <c>--nemesis</c>.</param>
 /// <param name="Stages">The stages in order. The last one must inject or heal a fault, so that completing the sequence is recorded.</param>
 public sealed record FaultSequence(string Name, ImmutableArray<FaultKind> Kinds, ImmutableArray<Stage> Stages)
 {

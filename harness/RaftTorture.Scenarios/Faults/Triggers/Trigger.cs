@@ -7,7 +7,6 @@ namespace RaftTorture.Scenarios.Faults.Triggers;
 /// <summary>
 /// A fault that is injected when a condition is observed, instead of at a random time: <c>kill primary when leader-elected after 5ms</c>.
 /// </summary>
-/// <param name="Text">The text in the plan.</param>
 /// <param name="Target">One of the family's targets, or <see cref="ThatNode"/>; null for those that the plan allows.</param>
 /// <param name="AfterMs">The delay between the observation and the fault, milliseconds.</param>
 public sealed record Trigger(string Text, FaultFamily Family, string? Target, Condition Condition, int AfterMs)

@@ -1,4 +1,3 @@
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Objects.Streams;
 
 namespace RaftTorture.Scenarios.Workloads.Maelstrom;

@@ -1,4 +1,3 @@
-using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Verdicts;
 
 namespace RaftTorture.Scenarios.Workloads.Maelstrom;

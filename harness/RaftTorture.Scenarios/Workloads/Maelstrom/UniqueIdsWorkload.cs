@@ -1,5 +1,4 @@
 using RaftTorture.Checking.Core;
-using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Scenarios.Workloads.Maelstrom;
 

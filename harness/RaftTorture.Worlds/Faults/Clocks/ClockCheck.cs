@@ -39,7 +39,6 @@ internal sealed class ClockCheck(ClockProbe probe, ClockRange baseline)
         return seen;
     }
 
-    /// <summary>Checks whether the clock is wrong as requested.</summary>
     public Task<FaultEffect> CheckAsync(ClockFault wrong, CancellationToken cancellation) => wrong.Fault switch
     {
         Fault.BumpClock bump => CheckJumpAsync(bump.OffsetMs, cancellation),

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-
 namespace RaftTorture.Worlds.Faults.Clocks;
 
 /// <summary>

@@ -98,7 +98,6 @@ public sealed class LinkCounters
     /// <summary>Bytes that the link has received from the sender.</summary>
     public long OfferedBytes => Volatile.Read(ref _offeredBytes);
 
-    /// <summary>Bytes that the link has delivered to the receiver.</summary>
     public long DeliveredBytes => Volatile.Read(ref _deliveredBytes);
 
     /// <summary>Bytes received from the sender but not delivered: still held, or lost with their connection.</summary>

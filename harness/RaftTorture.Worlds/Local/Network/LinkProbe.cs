@@ -1,4 +1,3 @@
-using System.Net;
 using System.Net.Sockets;
 
 namespace RaftTorture.Worlds.Local.Network;
@@ -108,7 +107,6 @@ internal closed record ProbeResult(double Ms)
     /// <summary>Nothing arrived before the time limit, and the connection was not refused.</summary>
     public sealed record Silent(double Ms) : ProbeResult(Ms);
 
-    /// <summary>The connection was reset.</summary>
     public sealed record Reset(double Ms) : ProbeResult(Ms);
 
     /// <summary>Summarizes several results, such as <c>12 silent for 100-103 ms, 1 delivered after 0.4 ms</c>.</summary>

@@ -1,4 +1,3 @@
-using System.Net;
 using RaftTorture.Scenarios;
 using RaftTorture.Worlds.Network;
 

@@ -1,7 +1,6 @@
 namespace RaftTorture.Checking.Checkers.Logs;
 
 /// <summary>The committed log as one node reports it. It may be wrong.</summary>
-/// <param name="Node">The node.</param>
 /// <param name="Entries">The entries in order, from the first that the node still has.</param>
 /// <param name="Problem">Why the log could not be read; null if it could.</param>
 public sealed record CommittedLog(string Node, IReadOnlyList<CommittedEntry> Entries, string? Problem = null)

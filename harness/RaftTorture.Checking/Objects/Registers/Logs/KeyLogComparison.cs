@@ -30,10 +30,8 @@ internal sealed class KeyLogComparison
     /// <summary>Why log entries cannot be matched with operations; null if they can.</summary>
     public string? Ambiguity { get; }
 
-    /// <summary>The number of log entries for this key.</summary>
     public int Entries { get; private set; }
 
-    /// <summary>The number of changes with an unknown outcome.</summary>
     public int Unknown => Changes.Count(call => call.IsUnknown);
 
     /// <summary>How many of them took effect, according to the log.</summary>

@@ -168,7 +168,6 @@ internal sealed class Checkpoint
 
     public int Time { get; }
 
-    /// <summary>The path to each configuration.</summary>
     public Memory<int> Paths => _paths;
 
     public void Restore(Layer layer)

@@ -36,7 +36,6 @@ internal sealed class ConfigurationLayout
             _guards[_fieldWord[c]] |= (_fieldMask[c] + 1) << _fieldShift[c];
     }
 
-    /// <summary>The number of words in a configuration.</summary>
     public int Words { get; }
 
     public static int State(ReadOnlySpan<ulong> configuration) => (int)(uint)configuration[StateWord];

@@ -41,7 +41,6 @@ internal sealed class Layer
     /// <summary>The number of rows in use, including removed ones.</summary>
     public int Rows => _rows;
 
-    /// <summary>The path to each row.</summary>
     public Memory<int> Paths => _paths.AsMemory(0, _rows);
 
     public Span<ulong> this[int row] => _words.AsSpan(row * _wordsEach, _wordsEach);

@@ -36,7 +36,6 @@ internal sealed class SearchEvents
     /// <summary>The event number of each invocation; -1 if the operation was omitted.</summary>
     public int[] CalledAt { get; }
 
-    /// <summary>The event number of each return.</summary>
     public int[] ReturnsAt { get; }
 
     /// <summary>
@@ -48,7 +47,6 @@ internal sealed class SearchEvents
     /// <summary>The common state of all values that no remaining operation can distinguish.</summary>
     public int DeadState => Columns.ValueCount;
 
-    /// <param name="time">Number of an event.</param>
     /// <returns>The operation, and whether the event is its return.</returns>
     public (int Operation, bool IsReturn) At(int time) => _entries[time] < 0 ? (~_entries[time], true) : (_entries[time], false);
 
