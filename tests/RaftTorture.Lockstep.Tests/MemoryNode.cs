@@ -31,6 +31,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     private readonly List<(Request Read, Request Earlier)> _joinedReads = [];
     private int _droppedProposals;
     private bool _hasLostConnectionInFsync, _awaitsReadIndex;
+    private long? _earlyReadMs;
     private LinkHealth _links = new(members.Length);
     private LogIndex _electedAt, _wonAt;
     private Term? _wonTerm, _stalledTerm, _compactedInTerm;
@@ -554,6 +555,10 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             return true;
         }
 
+        if (!request.IsWrite && Leads && Replica.CommitIndex < Replica.LastIndex)
+            _earlyReadMs ??= NowMs;
+        if (!request.IsWrite && NowMs - _earlyReadMs < system.EarlyReadBlocksMs)
+            return true;
         var openRead = _asked.Values.Select(each => each.Request).FirstOrDefault(each => each is { IsOpen: true, IsWrite: false });
         if (system.SharesReadRounds != Replica.Role || request.IsWrite || openRead is null || !(Leads || _awaitsReadIndex))
             return system.HoldsRequestsAsFollower && !Leads;

@@ -557,6 +557,9 @@ internal sealed record MemorySystem(string Name)
 
     public bool HasFollowerReads { get; init; }
 
+    /// <summary>For how long a leader drops all reads, from the first one that it gets while it has uncommitted entries.</summary>
+    public int EarlyReadBlocksMs { get; init; }
+
     /// <summary>A bug: a read that arrives while another is open succeeds with that one, at a node in this role.</summary>
     public Role? SharesReadRounds { get; init; }
 

@@ -383,6 +383,11 @@ internal sealed class RuleTableTests
         Assert.That(Test("one-vote", system).State, Is.EqualTo(RuleState.Untestable));
     }
 
+    [TestCase(4_000, RuleState.Held)]
+    [TestCase(15_000, RuleState.FailedEarlier)]
+    public void The_control_of_first_read_waits_a_while_for_a_leader_whose_early_read_blocks_later_ones(int blocksMs, RuleState state) =>
+        Assert.That(Test("first-read", Plain with { EarlyReadBlocksMs = blocksMs }).State, Is.EqualTo(state));
+
     [Test]
     public void A_slow_status_hides_no_bug_just_after_a_change_of_leader(
         [Values("first-read", "durable-term", "old-leader", "follower-commit", "deposed-append")] string rule)

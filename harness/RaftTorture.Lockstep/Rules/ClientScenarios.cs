@@ -48,8 +48,7 @@ internal static class ClientScenarios
                 trial.CancelTest();
         }
 
-        c.TryCommit(successor, [voter]);
-        trial.Control(c.TryRead(successor, [voter], key).IsOk, "it answers after its first commit");
+        ReadAfterFirstCommit(trial, key);
     }
 
     /// <summary>
@@ -296,8 +295,7 @@ internal static class ClientScenarios
                 trial.CancelTest();
         }
 
-        c.TryCommit(successor, [voter]);
-        trial.Control(c.TryRead(successor, [voter], key).IsOk, "it answers after its first commit");
+        ReadAfterFirstCommit(trial, key);
 
         bool ReadUnlessElected()
         {
@@ -310,6 +308,17 @@ internal static class ClientScenarios
 
             return successor.Leads;
         }
+    }
+
+    /// <summary>Runs the control experiment of <see cref="FirstRead"/>.</summary>
+    /// <remarks>A leader that has dropped the early read may hold later ones back until that times out, as etcd 3.4.13 does.</remarks>
+    private static void ReadAfterFirstCommit(RuleRun trial, string key)
+    {
+        const int maxReads = 8;
+        var (c, _, successor, voter) = trial;
+        c.TryCommit(successor, [voter]);
+        var isAnswered = Enumerable.Range(0, maxReads).Any(_ => c.TryRead(successor, [voter], key).IsOk);
+        trial.Control(isAnswered, "it answers after its first commit");
     }
 
     /// <summary>Runs the control experiment of the read rules: the first leader must answer a read while it reaches a majority.</summary>
