@@ -445,6 +445,19 @@ public class ValidationTests : ValidationFixture
     }
 
     [Test]
+    public void A_real_time_test_that_cannot_start_leaves_its_room_to_the_sweeps()
+    {
+        var directory = CampaignDirectory.At(Folder.FullName, new(Campaign, "", Shard.Whole));
+        var subject = new ValidationSubject(new Plan { Seed = 1 }, system: null, plan => plan) { WhyNoLockstep = null };
+        var cases = new ValidationCases(subject, directory, (_, _, _) => throw new IOException("no process"));
+        var run = PassedCheck.Ran! with { Method = Method.Run, TimeLimitSeconds = 5 };
+
+        Assert.That(() => cases.RunAsync(run, CancellationToken.None), Throws.TypeOf<IOException>());
+
+        Assert.That(Directory.GetFiles(directory.In("runs")), Is.Empty);
+    }
+
+    [Test]
     public async Task A_case_that_is_ended_before_it_has_a_result_is_no_failed_process()
     {
         var directory = CampaignDirectory.At(Folder.FullName, new(Campaign, "", Shard.Whole));

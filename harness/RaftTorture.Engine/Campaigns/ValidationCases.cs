@@ -19,10 +19,9 @@ public sealed class ValidationCases(
     ValidationSubject subject, CampaignDirectory directory, Func<Plan, RunDirectory, CancellationToken, Task<string?>> startAsync,
     int? maxJobs = null)
 {
-    private readonly ConcurrentDictionary<int, RunDirectory> _running = new();
+    private readonly ConcurrentDictionary<int, (RunDirectory Files, bool IsSweep)> _running = new();
     private readonly CaseFiles _files = new(Console.Error.WriteLine);
     private readonly Lock _gate = new();
-    private int _realTimeTests;
 
     /// <summary>The calibration, which all sweeps use. A resumed validation may be on another machine, so it measures again.</summary>
     private SystemProfile? _profile, _baselineProfile;
@@ -52,7 +51,7 @@ public sealed class ValidationCases(
 
     /// <summary>The counts of a sweep that is running, and the ids of its settled findings; null for any other case.</summary>
     public (string Counts, IEnumerable<string> Findings)? ProgressOf(CampaignCase each) =>
-        _running.TryGetValue(each.Number, out var files) && MethodRun.ReadReport(files) is { Progress: { } counts } report
+        _running.TryGetValue(each.Number, out var running) && MethodRun.ReadReport(running.Files) is { Progress: { } counts } report
             ? (counts, report.SettledIds)
             : null;
 
@@ -93,11 +92,16 @@ public sealed class ValidationCases(
 
         var (watch, files) = (Stopwatch.StartNew(), RunDirectory.CreateNext(directory.In("runs"), RealCases.NameOf(each)));
         MethodRun.Prepare(files, plan, RequestFor(each, build));
-        _running[each.Number] = files;
-        CountRealTimeTests(each.IsSweep ? 0 : 1);
-        var problem = await startAsync(plan, files, interrupt);
-        CountRealTimeTests(each.IsSweep ? 0 : -1);
-        _running.TryRemove(each.Number, out _);
+        UpdateRunning(() => _running[each.Number] = (files, each.IsSweep));
+        string? problem;
+        try
+        {
+            problem = await startAsync(plan, files, interrupt);
+        }
+        finally
+        {
+            UpdateRunning(() => _running.TryRemove(each.Number, out _));
+        }
 
         // What a sweep had found before its process failed still counts.
         var report = MethodRun.ReadReport(files);
@@ -113,12 +117,13 @@ public sealed class ValidationCases(
         return (directory.WithOwnPaths(result, files.Path), report, files.Path);
     }
 
-    private void CountRealTimeTests(int change)
+    /// <summary>Keeps the file that tells a sweep's process whether a real-time test shares the machine.</summary>
+    private void UpdateRunning(Action change)
     {
         using var scope = _gate.EnterScope();
-        _realTimeTests += change;
+        change();
         File.Delete(RealTimeMark);
-        if (_realTimeTests > 0)
+        if (_running.Values.Any(each => !each.IsSweep))
             File.OpenHandle(RealTimeMark, FileMode.CreateNew, FileAccess.Write).Dispose();
     }
 
