@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using RaftTorture.Running;
 
 namespace RaftTorture.Engine;
 

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using RaftTorture.Lockstep.Fuzz;
-using RaftTorture.Running;
 using RaftTorture.Running.Lockstep;
 using RaftTorture.Scenarios.Schedules;
 using RaftTorture.Worlds.Netns;

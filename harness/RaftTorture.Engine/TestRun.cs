@@ -6,7 +6,6 @@ using RaftTorture.Engine.Verdicts;
 using RaftTorture.Reporting.Findings;
 using RaftTorture.Reporting.Incidents;
 using RaftTorture.Reporting.Summaries;
-using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Execution;
 using RaftTorture.Running.Lockstep;

@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using RaftTorture.Checking.Checkers;
 
 namespace RaftTorture.Lockstep;
 

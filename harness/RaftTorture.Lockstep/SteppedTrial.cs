@@ -1,6 +1,4 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep.Fuzz;
-using RaftTorture.Scenarios.Faults;
 using static RaftTorture.Lockstep.TrialResult;
 
 namespace RaftTorture.Lockstep;

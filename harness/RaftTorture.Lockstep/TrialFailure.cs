@@ -1,10 +1,8 @@
 using System.Text.Json;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
 using RaftTorture.Checking.Streaming;
 using RaftTorture.Lockstep.Fuzz;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 
 namespace RaftTorture.Lockstep;

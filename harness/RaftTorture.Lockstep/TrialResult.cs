@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Checkers;
-
 namespace RaftTorture.Lockstep;
 
 /// <summary>Whether a trial has set up its scenario, and what blocked it.</summary>

@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Checkers;
-
 namespace RaftTorture.Lockstep;
 
 /// <summary>The bookkeeping of a sweep: which trial comes next, what the trials have shown, and whose files are worth keeping.</summary>

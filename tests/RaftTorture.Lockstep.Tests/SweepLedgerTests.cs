@@ -110,7 +110,7 @@ internal sealed class SweepLedgerTests
         const string episode = "catch-up/behind: lost at message 1";
         var before = new TestResult("catch-up/behind", new TrialOutcome.Inconclusive("overloaded")) { Trial = episode };
         var search = Fuzz("catch-up/behind");
-        search.RepeatFirst([episode]);
+        search.Inconclusive.RepeatFirst([episode]);
 
         MemoryCluster.Sweep(search, _ => Plain, Plain.Measure(), (_, _) => true);
 

@@ -151,7 +151,8 @@ internal sealed class Suite(Func<ValidationSummary> summarize)
     private IEnumerable<Reproducer> Undecided() =>
         from known in SoFar.Replayed
         let mayBeFixed = Plan.IsRetest || (!SoFar.Replays.HasFailed(known) && !Plan.MissingOptions(known).Any())
-        let wanted = known with { WantedPasses = mayBeFixed ? known.WantedPasses : known.IsBlamed ? FewReplays : 1 }
+        let passesIfOpen = known.IsBlamed ? FewReplays : 1
+        let wanted = mayBeFixed ? known : known with { WantedPasses = passesIfOpen }
         let replays = SoFar.Replays.Of(known)
         where replays is { Failures: 0, OtherFailures: [] } && replays.Passes < wanted.WantedPasses && replays.Misses < MaxAttempts
         where !SoFar.Findings.Any(finding => finding.Id == known.Id && finding.Baseline is null or { IsFinal: true })

@@ -111,7 +111,8 @@ public sealed record Trend
         var failures = results.Where(result => result.Failure is not null).Select(result => result with { IsReplay = false }).ToList();
         var countsPasses = !night.IsIncomplete && !plan.IsBeforeTrend;
         var validation = outcome as ValidationSummary;
-        var replays = new Replays(validation is null ? Results : plan.Earlier ?? [], countsPasses ? results : failures, plan.Build, null);
+        var earlier = validation is null ? Results : plan.Earlier ?? [];
+        var replays = new Replays(earlier, countsPasses ? results : failures, plan.Build, null);
         var seenAs = lives.ToLookup(life => life.Reproducer is { } test ? outcome.SeenAs(test) : null);
         var seen = outcome.Findings.Where(finding => !finding.IsControl).Select(Seen).ToList();
         var unseen = seenAs[null].Where(life => !outcome.Findings.Any(life.IsOf)).ToList();

@@ -1,5 +1,4 @@
 using RaftTorture.Checking.Explanations;
-using RaftTorture.Checking.Search;
 
 namespace RaftTorture.Checking.Models;
 

@@ -32,8 +32,9 @@ internal sealed class PausedRetest(Plan plan, int? pauseAt, TextWriter output, C
     /// <returns>The exit code of the one test. It changes no status, because a debugger changes the run.</returns>
     public static async Task<int> RunAsync(ParseResult parsed, PreparedValidation validation, Reproducer finding, string step, string store)
     {
-        int? pauseAt = step == AtFailure ? null : int.TryParse(step, out var number) && number > 0 ? number
-            : throw new PlanException($"--pause-at must be the number of a step of the timeline or '{AtFailure}', not '{step}'");
+        int? pauseAt = int.TryParse(step, out var number) && number > 0 ? number : null;
+        if (pauseAt is null && step != AtFailure)
+            throw new PlanException($"--pause-at must be the number of a step of the timeline or '{AtFailure}', not '{step}'");
         if (finding.Method is not (Method.Rules or Method.Fuzz))
             throw new PlanException($"{finding.Id} was not found in lockstep: only findings of rules and fuzz have steps to pause at");
         var resolved = ResolvedPlan.Resolve(validation.Subject.PlanOf(finding), PlanOrigin.CommandLine, validation.Run.System);

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using RaftTorture.Engine.Jobs;
-using RaftTorture.Running;
 
 namespace RaftTorture.Engine.Campaigns;
 

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
-using RaftTorture.Running;
 
 namespace RaftTorture.Engine.Campaigns;
 

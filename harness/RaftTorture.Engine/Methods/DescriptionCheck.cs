@@ -2,7 +2,6 @@ using RaftTorture.Engine.Verdicts;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
-using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Workloads;

@@ -5,7 +5,6 @@ using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Sweeps;
 using RaftTorture.Reporting.Campaigns;
-using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Workloads;

@@ -1,5 +1,4 @@
 using RaftTorture.Linux.Clocks;
-using RaftTorture.Running;
 using RaftTorture.Running.Lockstep;
 
 namespace RaftTorture.Engine.Sweeps;

@@ -24,7 +24,7 @@ internal sealed class FuzzSweep : Sweep
             HasTime = () => SecondsLeft > (Case is null && Triage.HasTriggers ? Math.Min(TriageSeconds, Plan.TimeLimitSeconds / 3) : 0),
         };
         var search = new FuzzSearch(Plan, episodes, addsNodes: !isCompose, Case?.Explained, Replays, Compared);
-        search.RepeatFirst(Case?.Memory?.Values.SelectMany(activity => activity.Inconclusive) ?? []);
+        search.Inconclusive.RepeatFirst(Case?.Memory?.Values.SelectMany(activity => activity.Inconclusive) ?? []);
         return search;
     });
 
@@ -57,12 +57,13 @@ internal sealed class FuzzSweep : Sweep
         where !tally.IsOptional || ledger[tally.Activity.Id].Any()
         let status = StatusOf(tally, ledger)
         let isOpen = status is { Validity: Validity.Unknown, IsSkipped: false }
+        let blocker = isOpen ? tally.Blocker : null
         select status with
         {
             Tests = tally.Episodes,
             IsUnfinished = IsCutShort && tally.IsUnfinished,
             FailedSetup = isOpen && tally.SetupFailures.Last is { } why ? Profile.DescribeFailedSetup(why, Audience) : null,
-            Obstacle = status.IsSkipped && tally.Activity.NeedsTerms ? Profile.TermProblem : isOpen ? tally.Blocker : null,
+            Obstacle = status.IsSkipped && tally.Activity.NeedsTerms ? Profile.TermProblem : blocker,
             Pairs = tally.Faults.Length,
             Coverage = CoverageOf([tally]),
             Classes = tally.ClassStates,

@@ -1,10 +1,7 @@
 using System.Diagnostics;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Methods;
-using RaftTorture.Linux.Clocks;
-using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
-using RaftTorture.Running;
 using RaftTorture.Running.Lockstep;
 using RaftTorture.Worlds.Lockstep;
 
@@ -17,13 +14,10 @@ namespace RaftTorture.Engine.Sweeps;
 /// result table, and its <c>trials</c> folder keeps the trials that explain those rows. A <see cref="TrialSearch"/> makes every decision
 /// except the timing. Only a standalone sweep has a time limit, because a validation interrupts its own.
 /// </remarks>
-public abstract class Sweep
+public abstract partial class Sweep
 {
     /// <summary>How many trials may fail before one has calibrated the system. A failed start counts twice.</summary>
     private const int MaxFailedMeasurements = 3;
-
-    /// <summary>A shorter sweep without a failure does not find out whether the system repeats exactly, which takes two clusters.</summary>
-    private static readonly TimeSpan ShortSweep = TimeSpan.FromSeconds(15);
 
     private readonly Stopwatch _watch = Stopwatch.StartNew();
     private readonly Lazy<RunDirectory> _directory;
@@ -33,13 +27,9 @@ public abstract class Sweep
     private readonly Dictionary<string, TestRunResult> _kept = [];
     private readonly TrialAdmission _admission;
     private readonly TrialRecordings _recordings = new();
-    private Task? _replayCheck;
 
     /// <summary>Completes when the next trial has ended, which may give an idle job something to do.</summary>
     private TaskCompletionSource _trialEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    /// <summary>The baseline is calibrated too, because it may have other timeouts.</summary>
-    private SystemProfile _baselineProfile = new();
 
     private TestRunResult? _first;
     private LockstepAbilities? _abilities;
@@ -305,144 +295,6 @@ public abstract class Sweep
         File.WriteAllText(directory.Log, "");
         Template.Observe(directory);
         return directory;
-    }
-
-    /// <summary>Replays the recording of each finding once, so that the finding can say whether it replays exactly.</summary>
-    /// <param name="isAtEnd">Before the end, only findings whose trial can no longer be replaced by a shorter one are due.</param>
-    private async Task MeasureRecordingsAsync(bool isAtEnd, CancellationToken stop)
-    {
-        while (Case is not { IsComparison: true } && TakeUnmeasured() is { } trial)
-            await _recordings.MeasureAsync(trial, new ExactReplay(Template, _directory.Value.Path), stop);
-
-        string? TakeUnmeasured()
-        {
-            lock (_gate)
-            {
-                if (stop.IsCancellationRequested || !_recordings.HasUnmeasured)
-                    return null;
-                var settled = SettledIds.ToList();
-                var due = Failures.DistinctBy(seen => seen.Id).Where(seen => isAtEnd || settled.Contains(seen.Id));
-                return due.Select(TrialRecordings.TrialOf).FirstOrDefault(_recordings.TryBeginMeasuring);
-            }
-        }
-    }
-
-    /// <summary>
-    /// Chooses the scheduler of a trial. The first that could have the seeded one checks it. The others go on meanwhile, unless there is a
-    /// failure that needs a recording.
-    /// </summary>
-    private async Task<string> ChooseSchedulerAsync(SweepTrial trial, CancellationToken stop)
-    {
-        if ((trial.Plan.Scheduler ?? trial.Scheduler) is { } chosen)
-            return Timekeeper.CanSeed ? chosen : Schedulers.Kernel;
-        Task? check = null;
-        lock (_gate)
-        {
-            var isOpen = Profile is { IsMeasured: true, ReplayProblem: null } && !Plan.StopAtViolation;
-            if (isOpen && (Search.Ledger.Failures.Any() || (_replayCheck is null && _watch.Elapsed > ShortSweep)))
-                check = _replayCheck ??= Task.Run(CheckAsync, CancellationToken.None);
-        }
-
-        await (check ?? Task.CompletedTask);
-        return Profile.ReplayProblem == "" ? Schedulers.Seeded : Schedulers.Kernel;
-
-        async Task CheckAsync()
-        {
-            var problem = await new ExactReplay(Template, _directory.Value.Path).FindObstacleAsync(Profile, stop);
-            if (!stop.IsCancellationRequested)
-                Enter(() => Profile = Profile with { ReplayProblem = problem });
-        }
-    }
-
-    private async Task RunAsync(SweepTrial trial, Func<string?> whyStopped, CancellationToken stop)
-    {
-        var scheduler = await ChooseSchedulerAsync(trial, stop);
-        var seed = scheduler == Schedulers.Seeded ? trial.Plan.ClusterSeed ?? ExactReplay.NewSeed() : null;
-        var plan = trial.Plan with { Scheduler = scheduler, ClusterSeed = seed };
-        var known = trial.IsOnBaseline ? _baselineProfile.ForComparisonWith(Profile) : Profile.ForComparisonWith(TestedProfile);
-        SteppedTrial? stepped = null;
-        var run = Template with
-        {
-            Plan = trial.IsOnBaseline ? plan with { System = Baseline!.Plan.System } : plan,
-            System = trial.IsOnBaseline ? Baseline!.System : Template.System,
-            CreateDirectory = () => RunDirectory.At(Path.Combine(_directory.Value.Path, "trials", trial.Name)),
-            Observe = _ => new NoObserver(),
-            WritesReport = validity => validity == Validity.Invalid && !trial.IsOnBaseline && Template.WritesReport(validity),
-            Warn = _trials == 0 && !known.IsMeasured ? Template.Warn : _ => { },
-            Schedule = new LockstepSchedule(trial.Name, CreateTrial)
-            {
-                Started = ClusterStarted ?? (() => ReportState(known.IsMeasured ? "running its first tests" : "calibrating")),
-                Learned = trial.Recording is not null ? _ => { } : trial.IsOnBaseline ? LearnBaseline : Learn,
-                CompletePlan = trial.CompletePlan,
-            },
-        };
-        var result = await _admission.RunAsync(() => run.RunAsync(stop), TimedOutAtStart, Delete, stop);
-        ClusterEnded?.Invoke(result.Directory.Path, trial.IsOnBaseline);
-        if (Case is not null && result.Record.Verdict.Validity != Validity.Invalid)
-            NodeData.Delete(result.Directory.Path, Template.Warn);
-        lock (_gate)
-        {
-            _storeProblem ??= result.StoreProblem;
-            _abilities ??= trial.IsOnBaseline ? null : stepped?.Conductor.Abilities;
-            if (result.Record.Phases.Any(phase => phase.Phase == Phase.SetUp) && trial is { IsOnBaseline: false, Recording: null })
-            {
-                _first = _first is not null && Facts(_first).Any() ? _first : result;
-                _failedMeasurements += Profile.IsMeasured ? 0 : result.StartFailure is null ? 1 : 2;
-            }
-
-            var end = new TrialEnd(result.Record.Verdict, whyStopped(), result.Record.Phases[^1].TimeNs / 1e9) { Result = stepped?.Result };
-            end = result.StoreProblem is null ? end : end with { Result = null };
-            if (seed is not null && stepped is not null && end.Verdict.Validity == Validity.Invalid)
-            {
-                var recording = RunRecording.Create(result.Record.Plan, seed, stepped, result.Record.Moves);
-                end = end with { Recording = _recordings.Add(trial, recording) };
-            }
-
-            var outcome = RuleOutcome.From(end.Verdict, end.Result, rule: null);
-            _whyUnmeasured = Profile.IsMeasured ? null : RuleOutcome.WithBlocker(outcome.Why, outcome.Blocker);
-            var line = $"{trial.Name} after {end.Seconds:0.0} s: {trial.Add(end)}";
-            _kept[trial.Name] = result;
-            _running--;
-            Interlocked.Exchange(ref _trialEnded, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
-            foreach (var name in _kept.Keys.Except(Search.KeptTrials).ToList())
-            {
-                Delete(_kept[name]);
-                _kept.Remove(name);
-                _recordings.Remove(name);
-            }
-
-            var lines = line.Split('\n').Select(each => VisibleText.Of(each)); // They may quote a node.
-            var entry = $"{_watch.Elapsed.TotalSeconds,10:F3} s  {string.Join('\n', lines)}\n";
-            _directory.Value.Try(_directory.Value.Log, () => File.AppendAllText(_directory.Value.Log, entry));
-            Changed?.Invoke(Tally, Result);
-            Progress($"{_watch.Elapsed.TotalSeconds:0} s, cluster {++_trials}: {Tally.Full}");
-        }
-
-        SteppedTrial CreateTrial(ILockstepCluster cluster)
-        {
-            stepped = trial.Create(cluster, trial.Recording?.Inputs[0].Profile ?? known);
-            stepped.Recording = trial.Recording;
-            return stepped;
-        }
-
-        bool TimedOutAtStart(TestRunResult attempt) =>
-            Jobs is null && attempt.StartFailure is { IsStillStarting: true } && stepped is not { Conductor.HasBegunScenario: true };
-
-        static void Delete(TestRunResult attempt) => Directory.Delete(attempt.Directory.Path, recursive: true);
-
-        void LearnBaseline(SystemProfile profile) => Enter(() => _baselineProfile = _baselineProfile.Merge(known, profile));
-
-        void Learn(SystemProfile profile)
-        {
-            lock (_gate)
-            {
-                Profile = Profile.Merge(known, profile);
-                Search.HasCostlyStarts = Profile.Cost.HasCostlyStarts;
-            }
-
-            if (profile.IsMeasured && _measured.TrySetResult())
-                ReportState("running its first tests");
-        }
     }
 
     private static IEnumerable<KeyValuePair<string, string>> Facts(TestRunResult trial) =>

@@ -4,7 +4,6 @@ using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
 using RaftTorture.Checking.Streaming;
 using RaftTorture.Reporting.Summaries;
-using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Execution;
 using RaftTorture.Scenarios.Nodes;

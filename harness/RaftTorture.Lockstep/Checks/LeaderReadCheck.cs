@@ -1,4 +1,3 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Lockstep;

@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Faults;
-
 namespace RaftTorture.Lockstep;
 
 /// <summary>Records that a test has ended after a power cut which hit the nodes' data. The history shows what that has lost.</summary>

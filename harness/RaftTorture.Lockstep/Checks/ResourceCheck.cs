@@ -1,4 +1,3 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Nodes;
 
 namespace RaftTorture.Lockstep;

@@ -1,6 +1,4 @@
 using System.Text.RegularExpressions;
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 
 namespace RaftTorture.Lockstep;

@@ -1,5 +1,4 @@
 using RaftTorture.Checking.Histories;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 
 namespace RaftTorture.Lockstep;

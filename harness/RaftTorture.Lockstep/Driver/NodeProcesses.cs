@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Faults;
-
 namespace RaftTorture.Lockstep;
 
 /// <summary>Kills, restarts and wipes nodes, and cuts their power.</summary>

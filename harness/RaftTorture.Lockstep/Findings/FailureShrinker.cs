@@ -116,7 +116,9 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
     /// The scheduler under which it has failed, because a race may need that one. It is null for the first attempt after a failure under
     /// the kernel's, so that the failure can get a recording.
     /// </summary>
-    public string? Scheduler => Failure.Recording is not null ? Schedulers.Seeded : Attempts > 0 ? Schedulers.Kernel : null;
+    public string? Scheduler => Failure.Recording is not null ? Schedulers.Seeded
+        : Attempts > 0 ? Schedulers.Kernel
+        : null;
 
     /// <summary>Whether the attempt that <see cref="PlanNext"/> has chosen needs disks with ext4's default mount options.</summary>
     public bool WantsExt4Defaults => _next is { HasExt4Defaults: true };
@@ -188,7 +190,12 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
             return;
         }
 
-        var aimed = last is null ? null : last.WhyNot is null ? AtSameCalls(episodes[^1], last.Steps) : episodes[^1].AtNearest(last.Steps);
+        var aimed = last switch
+        {
+            null => null,
+            { WhyNot: null } => AtSameCalls(episodes[^1], last.Steps),
+            _ => episodes[^1].AtNearest(last.Steps),
+        };
         if (last is { WhyNot: null } && aimed is not null && aimed.Faults.SequenceEqual(episodes[^1].Faults))
             passes[key] = passes.GetValueOrDefault(key) + 1;
         else if (aimed is not null && !_moved.Values.Any(moved => KeyOf(moved) == key))

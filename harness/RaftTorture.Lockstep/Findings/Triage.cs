@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Faults;
-
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Decides which failures of a search are one finding, gives each its id, and chooses the failure to work on next.</summary>

@@ -1,6 +1,5 @@
 using System.Numerics;
 using System.Text.Json.Serialization;
-using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Lockstep;
 

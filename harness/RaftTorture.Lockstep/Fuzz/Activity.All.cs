@@ -1,4 +1,3 @@
-using RaftTorture.Scenarios.Faults;
 using static RaftTorture.Lockstep.Fuzz.ActivityKind;
 using static RaftTorture.Lockstep.Fuzz.ActivityPrerequisites;
 using static RaftTorture.Lockstep.Fuzz.ActivitySettings;

@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Faults;
-
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Something that a cluster does in several steps, from one starting state. <see cref="All"/> lists them.</summary>

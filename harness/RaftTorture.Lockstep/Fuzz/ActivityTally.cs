@@ -97,7 +97,8 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
 
     /// <summary>Whether the suite still needs a test of it: none has passed, and it has attempts left.</summary>
     public bool IsOwed => !IsOptional && !IsUntestable && !IsGivenUp && _passes + UncheckedPasses == 0
-        && _attempts < (activity.TestsScale ? FewAttempts : MaxAttempts) && Failures < (activity.TestsScale ? 1 : FewAttempts);
+        && _attempts < (activity.TestsScale ? FewAttempts : MaxAttempts)
+        && Failures < (activity.TestsScale ? 1 : FewAttempts);
 
     public bool IsWaiting => _running == 0 && IsOwed;
 

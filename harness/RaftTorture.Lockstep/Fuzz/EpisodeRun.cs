@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Faults;
-
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Runs one episode on a cluster: it numbers the steps of the activity, and injects each fault before its step.</summary>

@@ -78,7 +78,9 @@ internal sealed class EpisodeSearch
         var isLargeWaiting = Tallies.Any(tally => tally is { IsWaiting: true, Activity.MinNodes: > Episode.NodeCount });
         var isLarge = ++_trials % LargeOneIn == 0 || (_trials > LargeOneIn && _trials % 2 == 1 && isLargeWaiting);
         int?[] large = _trials / LargeOneIn % 2 == 0 ? [5, 4] : [4, 5];
-        int?[] sizes = WhyNoBystander is not null ? [3] : HasFixedSize ? [null] : isLarge ? [.. large, 3] : [3, .. large];
+        int?[] sizes = WhyNoBystander is not null ? [3]
+            : HasFixedSize ? [null]
+            : isLarge ? [.. large, 3] : [3, .. large];
 
         var slots = sizes.Select(nodes => SlotFor(nodes) with { HasCostlyStarts = hasCostlyStarts });
         var first = _order.ChooseKnownBugTest(NewSlot with { HasCostlyStarts = hasCostlyStarts })

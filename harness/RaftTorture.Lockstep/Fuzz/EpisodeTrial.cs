@@ -64,7 +64,8 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
     /// <summary>The recording of a search has its own episodes, because a search skips some checks and aims its faults.</summary>
     protected override void TakeFirstInput()
     {
-        if (TakeInput(() => AskForNext is null ? null : planned) is { } first && Recording is not null)
+        var first = TakeInput(() => AskForNext is null ? null : planned);
+        if (first is not null && Recording is not null)
             (_episodes, AskForNext) = ([first], _ => null);
     }
 

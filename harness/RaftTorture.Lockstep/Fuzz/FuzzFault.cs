@@ -1,4 +1,3 @@
-using RaftTorture.Scenarios.Faults;
 using static RaftTorture.Lockstep.Fuzz.StepKind;
 using static RaftTorture.Lockstep.Member;
 using static RaftTorture.Lockstep.SystemProfile;

@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Checkers;
-
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>
@@ -17,9 +15,6 @@ internal sealed class FuzzSearch(
 {
     /// <summary>Makes some episodes include an automatic snapshot, in systems that take the threshold from the plan.</summary>
     public const int SnapshotThreshold = 100;
-
-    /// <summary>How often an inconclusive episode is repeated. A repeat in which its fault is not triggered decides nothing.</summary>
-    private const int MaxRepeats = 4;
 
     /// <summary>One cluster in this many keeps the kernel's scheduler, which also switches threads between system calls.</summary>
     private const int KernelOneIn = 3;
@@ -43,9 +38,7 @@ internal sealed class FuzzSearch(
     private readonly List<BaselineComparison> _comparisons =
         [.. (replays ?? []).Where(known => known.IsBlamed && compared?.HasFailed(known) is true).Select(e => new BaselineComparison(e))];
 
-    private readonly Dictionary<string, (string Trial, int Repeats)> _inconclusive = [];
     private readonly Dictionary<string, int> _endsOfLoggedFailures = [];
-    private readonly Queue<Episode> _repeats = new();
     private readonly HashSet<string> _stalls = [], _completed = [];
 
     /// <summary>How many of the compared results are from earlier cases, which have recorded them already.</summary>
@@ -53,9 +46,11 @@ internal sealed class FuzzSearch(
 
     private Replays? _compared = compared;
     private int _trials, _searches;
-    private bool _hasStayedInconclusive, _writesBack;
+    private bool _writesBack;
 
     public EpisodeSearch Episodes => episodes;
+
+    public InconclusiveEpisodes Inconclusive { get; } = new();
 
     public Triage Triage { get; } = new(knownIds ?? []) { HasBaseline = compared is not null };
 
@@ -70,19 +65,12 @@ internal sealed class FuzzSearch(
     public override bool HasFinding => Triage.HasSettledFinding;
 
     public override IEnumerable<string> KeptTrials =>
-        Triage.Kept.Select(finding => finding.Failure.Trial).Union(_inconclusive.Values.Take(MaxBacklog).Select(each => each.Trial));
+        Triage.Kept.Select(finding => finding.Failure.Trial).Union(Inconclusive.Trials.Take(MaxBacklog));
 
     public override IEnumerable<TestResult> ReplayResults =>
         _replays.SelectMany(replay => replay.Results(Triage)).Concat(_compared?.Current.Skip(_givenResults) ?? []);
 
     private bool HasBaseline => _compared is not null;
-
-    /// <summary>Repeats the episodes that were inconclusive when the search was interrupted, so that a pass can resolve them.</summary>
-    public void RepeatFirst(IEnumerable<string> inconclusive)
-    {
-        foreach (var text in inconclusive.Where(text => Episode.WhyInvalid(text) is null && _inconclusive.TryAdd(text, ("", Repeats: 1))))
-            _repeats.Enqueue(Episode.Parse(text));
-    }
 
     public Plan PlanOf(IEnumerable<Episode> batch, int? snapshotThreshold = null)
     {
@@ -115,7 +103,7 @@ internal sealed class FuzzSearch(
             };
         }
 
-        if (_repeats.TryDequeue(out var again))
+        if (Inconclusive.TakeRepeat() is { } again)
             return Create("repeat", episodes.Repeat(again), EndSearch, _writesBack);
         if (!MayBeginEpisode() || episodes.Next(HasCostlyStarts) is not { } batch)
             return null;
@@ -208,26 +196,6 @@ internal sealed class FuzzSearch(
         return trial with { Scheduler = failure.Scheduler };
     }
 
-    /// <summary>The outcomes of the episodes that a trial has ended, and of the one in which it got stuck.</summary>
-    private static List<EpisodeOutcome> OutcomesOf(EpisodeBatch batch, EpisodeTrial? trial, TrialEnd end)
-    {
-        var (outcomes, begun) = (trial?.Outcomes ?? [], Math.Max(1, trial?.Begun ?? 0));
-        if (end.Verdict.Validity == Validity.Invalid)
-            return [.. outcomes.Take(begun - 1)];
-
-        if (RuleOutcome.DoubtAboutAllTests(end.Verdict) is { } doubt)
-            outcomes = outcomes.ConvertAll(outcome => outcome with { WhyNot = outcome.WhyNot ?? doubt.Summary, WasChecked = false });
-        if (trial?.WhyInconclusive(end) is { } why)
-            return [.. outcomes.Take(begun - 1), new(trial.AsRun(batch.Episodes)[begun - 1], why) { IsInconclusive = true }];
-        if (end.WhyStopped is not null || outcomes.Count == begun)
-            return outcomes;
-        var situation = RuleOutcome.From(end.Verdict, end.Result, rule: null);
-        var lacksPrerequisite = situation.State == RuleState.Untestable;
-        var rest = batch.Episodes.Skip(outcomes.Count).Take(lacksPrerequisite ? int.MaxValue : 1);
-        var notRun = rest.Select(episode => new EpisodeOutcome(episode, situation.Why) { LacksPrerequisite = lacksPrerequisite });
-        return [.. outcomes, .. notRun];
-    }
-
     /// <summary>Counts a repeat for the original episode, whose step numbers may differ. It must have injected all the faults.</summary>
     private static EpisodeOutcome AsRepeatOf(Episode episode, EpisodeOutcome repeat) => repeat with
     {
@@ -306,7 +274,7 @@ internal sealed class FuzzSearch(
         string Add(TrialEnd end)
         {
             var (blocker, begun) = (RuleOutcome.BlockerOf(end.Verdict, end.Result), AsRun()[..Math.Max(1, trial?.Begun ?? 0)]);
-            var outcomes = OutcomesOf(batch, trial, end).ConvertAll(outcome => outcome with { Blocker = blocker });
+            var outcomes = EndedTrial.OutcomesOf(batch, trial, end).ConvertAll(outcome => outcome with { Blocker = blocker });
             EpisodeFailure[] failures =
             [
                 .. TrialFailure.AllIn(end.Verdict, begun[^1]).Select(each => new EpisodeFailure(begun, each, name)
@@ -319,28 +287,14 @@ internal sealed class FuzzSearch(
             ];
             RecordChecks(isOnBaseline ? null : trial, begun);
             batch.LastHadFault = trial is { LastHadFault: true };
-            record(new(name, batch, end, outcomes, failures));
+            var ended = new EndedTrial(name, batch, end, outcomes, failures);
+            record(ended);
             if (failures is [_, ..] && !isOnBaseline)
                 LearnFrom(failures, begun[^1], end.Verdict);
             if (trial is not null && !isOnBaseline)
                 episodes.Learn(trial.Conductor);
-
-            var lines = string.Concat(outcomes.Select(outcome => $"\n    {outcome.Episode}: {Describe(outcome)}"));
-            if (failures is [_, ..])
-                return $"{lines}\n    {begun[^1]}: failed, {Symptoms.FailedPart(end.Verdict).Summary}";
-            if (outcomes.Count < begun.Length)
-                return $"{lines}\n    {begun[^1]}: cut short while it waited for {trial?.Conductor.Awaited}";
-            return lines;
+            return ended.Describe(begun, trial?.Conductor.Awaited);
         }
-    }
-
-    private static string Describe(EpisodeOutcome outcome)
-    {
-        var time = $"{outcome.ElapsedNs / 1e9:0.0} s";
-        if (outcome.IsSetupFailure)
-            return $"the setup failed after {time}: {outcome.WhyNot}";
-        var summary = outcome.Summary ?? $"{outcome.Hits.Length} faults hit, {outcome.Steps.Length} steps";
-        return outcome.WhyNot ?? $"{summary} in {time}";
     }
 
     /// <summary>Spares later trials the wait for the same stall, the repeat of this episode, and the same failed restart.</summary>
@@ -348,7 +302,7 @@ internal sealed class FuzzSearch(
     {
         if (Symptoms.Find(verdict) is { Harm: Harm.Stall } symptom)
             _stalls.Add(symptom.Id);
-        _inconclusive.Remove($"{failed}");
+        Inconclusive.Resolve(failed);
         var faults = failed.Activity.IsFirstStart ? TriggerClass.None : EpisodeTriggers.Of([failed]);
         _writesBack |= failures.Any(failure => Triggers.SuggestsWriteBack(failure.Symptom, faults));
     }
@@ -408,26 +362,18 @@ internal sealed class FuzzSearch(
 
     private void Record(EpisodeOutcome outcome, string trial)
     {
-        var (episode, text) = (outcome.Episode, $"{outcome.Episode}");
+        var episode = outcome.Episode;
         if (outcome.IsInconclusive)
-            _inconclusive[text] = (trial, _inconclusive.GetValueOrDefault(text).Repeats);
+            Inconclusive.Add(episode, trial);
         Record(EntryOf(episode, outcome switch
         {
-            { IsInconclusive: true } => new TrialOutcome.Inconclusive($"{text}: {outcome.WhyNot}"),
+            { IsInconclusive: true } => new TrialOutcome.Inconclusive($"{episode}: {outcome.WhyNot}"),
             { WhyNot: { } why } => new TrialOutcome.NotTriggered(why),
             _ => new TrialOutcome.Passed(CountsForSubject: episode.IsTest || IsOptional(episode)),
         }));
         if (outcome.WhyNot is null)
-            _inconclusive.Remove(text);
-        if (!_inconclusive.TryGetValue(text, out var open))
-            return;
-
-        // Once an episode has stayed inconclusive, no repeat of another can change the verdict.
-        _hasStayedInconclusive |= open.Repeats >= MaxRepeats;
-        if (_hasStayedInconclusive)
-            return;
-        _inconclusive[text] = open with { Repeats = open.Repeats + 1 };
-        _repeats.Enqueue(episode);
+            Inconclusive.Resolve(episode);
+        Inconclusive.PlanRepeat(episode);
     }
 
     private void Record(TestResult entry)
@@ -455,7 +401,7 @@ internal sealed class FuzzSearch(
     }
 
     private TestResult EntryOf(Episode episode, TrialOutcome outcome) =>
-        new(SubjectOf(episode, outcome), outcome) { Trial = _inconclusive.ContainsKey($"{episode}") ? $"{episode}" : "" };
+        new(SubjectOf(episode, outcome), outcome) { Trial = Inconclusive.Contains(episode) ? $"{episode}" : "" };
 
     /// <summary>
     /// Returns the ledger subject of an episode. A replay or a shrunk failure can have an activity that the search was not asked to test.
@@ -469,13 +415,4 @@ internal sealed class FuzzSearch(
     }
 
     private bool IsOptional(Episode episode) => episodes.Tallies.Any(tally => tally.IsOptional && tally.Activity == episode.Activity);
-
-    private sealed record EndedTrial(
-        string Name, EpisodeBatch Batch, TrialEnd End, List<EpisodeOutcome> Outcomes, EpisodeFailure[] Failures)
-    {
-        /// <summary>The outcome of the batch's last episode; null if the trial failed, or ended earlier.</summary>
-        public EpisodeOutcome? Last => Outcomes.ElementAtOrDefault(Batch.Episodes.Length - 1);
-
-        public bool IsCutShort => End.WhyStopped is not null;
-    }
 }

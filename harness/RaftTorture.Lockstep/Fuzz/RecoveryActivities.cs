@@ -1,5 +1,3 @@
-using RaftTorture.Scenarios.Faults;
-
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>The activities in which a node starts.</summary>

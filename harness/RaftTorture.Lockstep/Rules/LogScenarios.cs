@@ -1,4 +1,3 @@
-using RaftTorture.Scenarios.Faults;
 using static RaftTorture.Lockstep.Clients;
 using static RaftTorture.Lockstep.SetupFailedException;
 

@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 
 namespace RaftTorture.Lockstep;

@@ -1,6 +1,3 @@
-using RaftTorture.Checking.Checkers;
-using RaftTorture.Scenarios.Faults;
-
 namespace RaftTorture.Lockstep;
 
 /// <summary>Schedules the trials of each rule, and records their results.</summary>

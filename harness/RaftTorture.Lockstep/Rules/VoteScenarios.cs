@@ -1,5 +1,4 @@
 using System.Numerics;
-using RaftTorture.Scenarios.Faults;
 using static RaftTorture.Lockstep.SetupFailedException;
 using static RaftTorture.Lockstep.SystemProfile;
 

@@ -41,7 +41,9 @@ internal sealed partial class MessageContent
     {
         var words = Words().Match(name).Value;
         var shown = Secrets.Known.OmitLearned(words);
-        return shown.Length > MaxNameChars ? $"{shown[..MaxNameChars]}…" : words == name ? shown : $"{shown}…";
+        if (shown.Length > MaxNameChars)
+            return $"{shown[..MaxNameChars]}…";
+        return words == name ? shown : $"{shown}…";
     }
 
     /// <summary>Returns a field's value if it is short, an address, a message type, or a number of Raft; otherwise null.</summary>
@@ -66,8 +68,14 @@ internal sealed partial class MessageContent
             JsonObject fields => CopyFields(fields, depth + 1),
             JsonArray items when depth > 0 && items.Count(item => item is JsonValue) > MaxPlainItems => Credentials.Omitted,
             JsonArray items => CopyItems(field, items, depth + 1),
-            _ => Count(Show(field, $"{value}") ?? Credentials.Omitted) is var text && text == $"{value}" ? value.DeepClone() : text,
+            _ => CopyValue(field, value),
         };
+    }
+
+    private JsonNode CopyValue(string field, JsonNode value)
+    {
+        var shown = Count(Show(field, $"{value}") ?? Credentials.Omitted);
+        return shown == $"{value}" ? value.DeepClone() : shown;
     }
 
     private JsonObject CopyFields(JsonObject fields, int depth)

@@ -19,7 +19,8 @@ internal static partial class MessageLabel
         var type = FieldsOf(message.Body).Find(field => TypeName().IsMatch(field.Name) && IsText(field.Value));
         var wrapper = message.Body is JsonObject { Count: 1 } body && body.GetAt(0) is (var key, JsonObject) ? key : null;
         var isNamedByRequest = message.Kind == PeerMessageKind.Reply;
-        return MessageContent.ShowName(message.Name ?? (isNamedByRequest ? null : type?.Value.ToString() ?? wrapper) ?? "");
+        var nameInBody = isNamedByRequest ? null : type?.Value.ToString() ?? wrapper;
+        return MessageContent.ShowName(message.Name ?? nameInBody ?? "");
     }
 
     /// <summary>Lists the fields that look like Raft's own, with the term first. A message without any lists its first fields.</summary>

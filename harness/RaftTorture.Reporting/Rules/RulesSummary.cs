@@ -29,7 +29,8 @@ internal static class RulesSummary
         foreach (var (n, row) in Failed(rows).Index())
         {
             console.Write(new Text($"{row.Title}{(row.Source is "" ? "" : $" ({row.Source})")}\n", StyleOf(row.Validity)));
-            WriteStory(console, n < MaxStories ? row.Story : [.. row.Story.TakeLast(row.State == SweepState.Finding ? 1 : 0)]);
+            var ending = row.Story.TakeLast(row.State == SweepState.Finding ? 1 : 0);
+            WriteStory(console, n < MaxStories ? row.Story : [.. ending]);
             foreach (var (name, text) in row.Notes)
                 WriteFact(console, name, text);
             if (hasReport)

@@ -66,7 +66,8 @@ internal static class SweepVerdict
     /// <param name="decided">Its state if it was tested.</param>
     private static Verdict OfSubject(SubjectStatus status, SweepState decided)
     {
-        var state = status.Validity != Validity.Unknown ? decided : status.IsSkipped ? SweepState.Untestable : SweepState.NotTested;
+        var undecided = status.IsSkipped ? SweepState.Untestable : SweepState.NotTested;
+        var state = status.Validity == Validity.Unknown ? undecided : decided;
         var isPartial = status.Coverage is { } classes && classes.Covered < classes.All;
         return new(status.Name, status.Validity, status.Why)
         {

@@ -96,9 +96,11 @@ internal sealed class EffectDelay(TimeSpan usual, TimeSpan max)
     /// <returns>The effect; null if it was not observed.</returns>
     public async Task<T?> AwaitAsync<T>(Func<Task<T?>> seekAsync, CancellationToken cancellation) where T : class
     {
-        var (start, limit) = (StepClock.Now, 2 * _longest ?? (_misses < MaxLongWaits ? max : usual));
+        var start = StepClock.Now;
+        var limit = 2 * _longest ?? (_misses < MaxLongWaits ? max : usual);
+        limit = limit > usual ? limit : usual;
         T? effect;
-        while ((effect = await seekAsync()) is null && StepClock.Now - start is var waited && (waited < limit || waited < usual))
+        while ((effect = await seekAsync()) is null && StepClock.Now - start is var waited && waited < limit)
             await StepClock.DelayAsync(TimeSpan.FromMilliseconds(10) + (waited / 20), cancellation);
         lock (_gate)
         {

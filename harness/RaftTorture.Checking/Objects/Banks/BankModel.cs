@@ -1,7 +1,6 @@
 using System.Globalization;
 using RaftTorture.Checking.Explanations;
 using RaftTorture.Checking.Objects.Banks;
-using RaftTorture.Checking.Search;
 
 namespace RaftTorture.Checking.Models;
 

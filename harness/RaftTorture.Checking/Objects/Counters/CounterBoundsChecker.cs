@@ -1,6 +1,5 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Models;
-using RaftTorture.Checking.Search;
 using RaftTorture.Checking.Verdicts;
 
 namespace RaftTorture.Checking.Objects.Counters;

@@ -1,6 +1,5 @@
 using RaftTorture.Checking.Explanations;
 using RaftTorture.Checking.Objects.Counters;
-using RaftTorture.Checking.Search;
 
 namespace RaftTorture.Checking.Models;
 

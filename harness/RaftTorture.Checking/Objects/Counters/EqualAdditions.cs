@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Search;
-
 namespace RaftTorture.Checking.Objects.Counters;
 
 /// <summary>

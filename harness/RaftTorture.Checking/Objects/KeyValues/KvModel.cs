@@ -1,7 +1,6 @@
 using RaftTorture.Checking.Explanations;
 using RaftTorture.Checking.Objects.KeyValues;
 using RaftTorture.Checking.Objects.Registers;
-using RaftTorture.Checking.Search;
 
 namespace RaftTorture.Checking.Models;
 

@@ -1,6 +1,5 @@
 using RaftTorture.Checking.Objects.Registers;
 using RaftTorture.Checking.Objects.Registers.UniqueValues;
-using RaftTorture.Checking.Search;
 
 namespace RaftTorture.Checking.Objects.KeyValues;
 

@@ -1,5 +1,4 @@
 using RaftTorture.Checking.Objects.Registers;
-using RaftTorture.Checking.Search;
 
 namespace RaftTorture.Checking.Objects.KeyValues;
 

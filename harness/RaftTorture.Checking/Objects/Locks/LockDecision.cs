@@ -1,5 +1,4 @@
 using RaftTorture.Checking.Models;
-using RaftTorture.Checking.Search;
 
 namespace RaftTorture.Checking.Objects.Locks;
 

@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Search;
-
 namespace RaftTorture.Checking.Objects.Queues;
 
 /// <summary>The certain operations in order of completion, with a record of which ones the search has taken.</summary>

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using RaftTorture.Checking.Search;
 
 namespace RaftTorture.Checking.Objects.Queues;
 

@@ -1,6 +1,5 @@
 using RaftTorture.Checking.Explanations;
 using RaftTorture.Checking.Objects.Queues;
-using RaftTorture.Checking.Search;
 
 namespace RaftTorture.Checking.Models;
 

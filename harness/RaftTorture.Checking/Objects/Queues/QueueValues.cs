@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Search;
-
 namespace RaftTorture.Checking.Objects.Queues;
 
 /// <summary>The values of a queue that starts empty, each with its enqueue and its dequeue. Positions are those in the history.</summary>

@@ -1,5 +1,3 @@
-using RaftTorture.Checking.Search;
-
 namespace RaftTorture.Checking.Objects.Queues;
 
 /// <summary>Decides an unordered queue like <see cref="QueueDecision"/>, except that values may overtake each other.</summary>

@@ -1,6 +1,5 @@
 using RaftTorture.Checking.Objects.Registers;
 using RaftTorture.Checking.Objects.Registers.Explanations;
-using RaftTorture.Checking.Search;
 using RaftTorture.Checking.Verdicts;
 
 namespace RaftTorture.Checking.Checkers;

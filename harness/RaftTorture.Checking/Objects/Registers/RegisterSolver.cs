@@ -1,7 +1,6 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Objects.Registers.Search;
 using RaftTorture.Checking.Objects.Registers.UniqueValues;
-using RaftTorture.Checking.Search;
 
 namespace RaftTorture.Checking.Objects.Registers;
 

@@ -1,4 +1,3 @@
-using RaftTorture.Scenarios.Faults;
 using static RaftTorture.Lockstep.SetupFailedException;
 
 namespace RaftTorture.Lockstep.Fuzz;

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using RaftTorture.Scenarios.Faults;
 using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep.Fuzz;

@@ -1,5 +1,4 @@
 using RaftTorture.Checking.Checkers.Logs;
-using RaftTorture.Checking.Search;
 
 namespace RaftTorture.Checking.Objects.Registers.Logs;
 
