@@ -72,7 +72,7 @@ public class DiskMistakeTests : SweepFixture
             "recovery/killed: power-cut at end",
         ];
         string[] flags = ["--system", TinyRaft(), .. episodes.SelectMany(episode => (string[])["--episode", episode])];
-        return AssertAsync(TortureRun.StartFuzz([], flags), 0, "has acknowledged the write");
+        return AssertAsync(TortureRun.StartFuzz([], flags), 0, "acknowledges the write of");
     }
 
     [Test]

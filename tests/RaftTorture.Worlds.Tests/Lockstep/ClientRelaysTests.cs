@@ -36,8 +36,7 @@ public sealed class ClientRelaysTests
         _relays.Open(_node, port);
         _client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         _client.Connect(_node.Address, port);
-        RelayUntil(() => _listener.Poll(0, SelectMode.SelectRead));
-        _server = _listener.Accept();
+        _server = Accept();
     }
 
     [TearDown]
@@ -165,8 +164,9 @@ public sealed class ClientRelaysTests
     [Test]
     public async Task A_client_in_memory_gets_the_answer_and_the_end_of_the_stream()
     {
-        await using var client = ConnectInMemory(out var server);
+        await using var client = MemoryConnection.Listeners[MemoryAddress]();
         await client.WriteAsync("ask"u8.ToArray());
+        var server = Accept();
         RelayUntil(() => server.Available == 3);
         using var reader = new StreamReader(client);
         var answer = reader.ReadToEndAsync();
@@ -182,9 +182,9 @@ public sealed class ClientRelaysTests
     [Test]
     public async Task A_client_in_memory_that_has_closed_before_its_answer_does_not_count_as_busy()
     {
-        var client = ConnectInMemory(out var server);
-        using var owned = server;
+        var client = MemoryConnection.Listeners[MemoryAddress]();
         await client.WriteAsync("ask"u8.ToArray());
+        using var server = Accept();
         await client.DisposeAsync();
         Assert.That(ReadToEnd(server), Is.EqualTo("ask"));
 
@@ -211,12 +211,11 @@ public sealed class ClientRelaysTests
 
     private (string Host, int Port) MemoryAddress => ($"{_node.Address}", ((IPEndPoint)_client.RemoteEndPoint!).Port);
 
-    private MemoryConnection ConnectInMemory(out Socket server)
+    /// <remarks>A client in memory reaches the node only with its first request.</remarks>
+    private Socket Accept()
     {
-        var client = MemoryConnection.Listeners[MemoryAddress]();
         RelayUntil(() => _listener.Poll(0, SelectMode.SelectRead));
-        server = _listener.Accept();
-        return client;
+        return _listener.Accept();
     }
 
     private int FreePort()
