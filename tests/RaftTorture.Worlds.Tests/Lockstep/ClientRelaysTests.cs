@@ -166,10 +166,10 @@ public sealed class ClientRelaysTests
     {
         await using var client = MemoryConnection.Listeners[MemoryAddress]();
         await client.WriteAsync("ask"u8.ToArray());
-        var server = Accept();
-        RelayUntil(() => server.Available == 3);
         using var reader = new StreamReader(client);
         var answer = reader.ReadToEndAsync();
+        var server = Accept();
+        RelayUntil(() => server.Available == 3);
 
         server.Receive(new byte[3]);
         server.Send("answer"u8);
@@ -184,6 +184,7 @@ public sealed class ClientRelaysTests
     {
         var client = MemoryConnection.Listeners[MemoryAddress]();
         await client.WriteAsync("ask"u8.ToArray());
+        _ = client.ReadAsync(new byte[1]).AsTask();
         using var server = Accept();
         await client.DisposeAsync();
         Assert.That(ReadToEnd(server), Is.EqualTo("ask"));
@@ -211,7 +212,7 @@ public sealed class ClientRelaysTests
 
     private (string Host, int Port) MemoryAddress => ($"{_node.Address}", ((IPEndPoint)_client.RemoteEndPoint!).Port);
 
-    /// <remarks>A client in memory reaches the node only with its first request.</remarks>
+    /// <remarks>A client in memory reaches the node only when it begins to read the answer to its first request.</remarks>
     private Socket Accept()
     {
         RelayUntil(() => _listener.Poll(0, SelectMode.SelectRead));
