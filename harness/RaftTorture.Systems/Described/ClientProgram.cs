@@ -200,9 +200,10 @@ internal sealed class RoleQuery(ImmutableArray<string> command, string node, Cli
     public string? WhyNone { get; private set; }
 
     /// <returns>Null if there is no valid answer in time.</returns>
-    public async Task<NodeStatus?> AskAsync(CancellationToken cancellation)
+    /// <inheritdoc cref="AskAsync(string, CancellationToken, bool)" path="/param"/>
+    public async Task<NodeStatus?> AskAsync(CancellationToken cancellation, bool isIdle = false)
     {
-        if (await AskAsync(ClientProgramProtocol.Role, cancellation) is not { } answer)
+        if (await AskAsync(ClientProgramProtocol.Role, cancellation, isIdle) is not { } answer)
             return null;
         var status = ClientProgramProtocol.Status(node, answer, Monitor);
         WhyNone = status is null ? $"the client program answered '{answer}' to {ClientProgramProtocol.Role}" : null;
@@ -217,8 +218,11 @@ internal sealed class RoleQuery(ImmutableArray<string> command, string node, Cli
         string QuoteVoters() => status.VotersText is null ? answer : $"{answer}. It must be {MemberListReader.Forms}";
     }
 
+    /// <param name="isIdle">
+    /// Whether the node's clocks are frozen. A cancelled query then ends the program, because the next would wait for it in real time.
+    /// </param>
     /// <returns>Null if there is no answer in time.</returns>
-    public async Task<string?> AskAsync(string request, CancellationToken cancellation)
+    public async Task<string?> AskAsync(string request, CancellationToken cancellation, bool isIdle = false)
     {
         await _turn.WaitAsync(cancellation);
         try
@@ -233,6 +237,8 @@ internal sealed class RoleQuery(ImmutableArray<string> command, string node, Cli
         catch (OperationCanceledException)
         {
             HasTimedOut |= !cancellation.IsCancellationRequested;
+            if (isIdle && cancellation.IsCancellationRequested)
+                await Task.WhenAll(_client.DisposeAsync().AsTask(), _question);
             return null;
         }
         finally

@@ -325,7 +325,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     public async Task<(NodeStatus Status, ReportedMembers? Members)?> AskStatusAsync(
         NodeEndpoint endpoint, CancellationToken cancellation, bool isIdle = false)
     {
-        var status = target.ClientHas("leader") ? await QueryOf(endpoint).AskAsync(cancellation)
+        var status = target.ClientHas("leader") ? await QueryOf(endpoint).AskAsync(cancellation, isIdle)
             : target.Leader is { } leader ? await AskPageAsync(endpoint, leader, isIdle, cancellation)
             : null;
 

@@ -139,6 +139,22 @@ public sealed class ClientProgramProtocolTests
         Assert.That(async () => await role.AskAsync(CancellationToken.None), Is.Not.Null.After(10_000, 50));
     }
 
+    [TestCase(true, true)]
+    [TestCase(false, null)]
+    [Platform("Linux", Reason = "the client program is a shell's")]
+    public async Task A_cancelled_query_holds_up_the_next_one_unless_the_clocks_are_frozen(bool isIdle, bool? leads)
+    {
+        const string program = "while read line; do [ $line = L ] || sleep 60; echo LEADER; done";
+        using var role = new RoleQuery(["sh", "-c", program], "n1", new ClientErrorOutput(), TimeSpan.FromSeconds(3));
+        using var abandon = new CancellationTokenSource();
+        var blocked = role.AskAsync("blocked", abandon.Token, isIdle);
+
+        await abandon.CancelAsync();
+
+        Assert.That(await blocked, Is.Null);
+        Assert.That((await role.AskAsync(CancellationToken.None, isIdle))?.IsLeader, Is.EqualTo(leads));
+    }
+
     [TestCase("while read line; do echo I lead; done", "the client program answered 'I lead' to L")]
     [TestCase("exit", "the client program ended")]
     [Platform("Linux", Reason = "the client program is a shell's")]

@@ -20,6 +20,9 @@ internal sealed class SlowTransfer(EpisodeRun run, bool isDiskSlow)
     /// <summary>The follower gets at least this many election timeouts, and more while it is receiving its first few copies.</summary>
     private const int MinElections = 6 * ElectionsPerState;
 
+    /// <summary>It gets no more than this, because the heartbeats of some systems are enough to look like a transfer.</summary>
+    private const int MaxElections = 3 * MinElections;
+
     private readonly Conductor _c = run.Conductor;
     private readonly Member _node = run.Second;
     private int _slowFsyncs, _bytesPerElection;
@@ -42,7 +45,7 @@ internal sealed class SlowTransfer(EpisodeRun run, bool isDiskSlow)
             _c.Links.LimitBuffers(LinkFaults.OrdinaryBufferBytes);
 
         var (elections, bytesBefore) = (0, 0L);
-        for (; !IsOver(); elections++)
+        for (; elections < MaxElections && !IsOver(); elections++)
         {
             if (elections % ElectionsPerState == 0)
             {
