@@ -51,6 +51,17 @@ internal sealed class ScaleTests
         Assert.That((verdict.Validity, Warnings(trial.CheckOutcomes)), Is.EqualTo((validity, warnings)), verdict.Summary);
     }
 
+    [TestCase("install-snapshot/large")]
+    [TestCase("install-snapshot/behind values=60000")]
+    public void An_activity_stops_waiting_for_a_snapshot_that_keeps_repeating(string episode)
+    {
+        var (verdict, trial, _) = RunEpisodes(Operated with { MaxSnapshotBytes = 50_000 }, episode);
+
+        var elections = trial.Conductor.All.Max(node => node.TickedNs) / trial.Conductor.Profile.ElectionNs;
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Invalid));
+        Assert.That(elections, Is.LessThan(100), "The wait without a limit on copies takes 300.");
+    }
+
     [Test]
     public void Values_are_made_smaller_until_the_leader_accepts_them() =>
         Assert.That(Run(Operated with { RefusesValuesAbove = 20_000 }, "large-state/log"), Is.EqualTo((Validity.Valid, "")));

@@ -84,7 +84,7 @@ internal static class LogActivities
         foreach (var node in rest)
             TryCompact(c, node, c.Others(node, behind));
         var lag = Lag.Begin(c, leader, rest, behind, LargeKeys * WritesOfLargeKey, LargeValueBytes);
-        var (isDone, move) = CatchingUp(run, leader, behind);
+        var (isDone, move) = CatchingUp(run, leader, behind, missedBytes: (long)lag.Count * LargeValueBytes);
         run.RunActivity(behind, leader, $"{leader} brings {behind} up to date with a snapshot", isDone, move);
         run.Observe(lag.IsSnapshot || !run.Start.HasDefaultData, $"{count} writes caused no visible snapshot");
     }
@@ -271,7 +271,9 @@ internal static class LogActivities
     }
 
     /// <summary>Without an applied index, a node has caught up when the leader commits a write with a majority that needs it.</summary>
-    public static (Func<bool> IsDone, Action<Func<bool>> Move) CatchingUp(EpisodeRun run, Member leader, Member behind, Lag? lag = null)
+    /// <param name="missedBytes">The size of what the node has missed, if the lag does not say it.</param>
+    public static (Func<bool> IsDone, Action<Func<bool>> Move) CatchingUp(
+        EpisodeRun run, Member leader, Member behind, Lag? lag = null, long? missedBytes = null)
     {
         var (c, applied, write) = (run.Conductor, leader.Applied, (Request?)null);
         if (c.Profile.IsAppliedComparable)
@@ -304,12 +306,15 @@ internal static class LogActivities
             }
         }
 
-        // A large snapshot may come in small chunks, one per heartbeat. The wait continues while more than heartbeats arrive.
+        // A large snapshot may come in small chunks, one per heartbeat. The wait continues while more than heartbeats arrive,
+        // but not after several copies of the state, because a leader may resend its snapshot forever.
         void Drive(Member[] peers, Func<bool> until, double peersAfter)
         {
             const int elections = 10, maxRounds = 30;
             var (startNs, wasDisturbed) = (leader.TickedNs, c.WasDisturbed);
-            for (var round = 0; round < maxRounds; round++)
+            var stateBytes = c.Profile.SnapshotBytes > 0 ? missedBytes ?? lag?.ReplicatedBytes : null;
+            var traffic = stateBytes is null ? null : new TransferWasteCheck(c, behind, stateBytes.Value);
+            for (var round = 0; round < maxRounds && traffic is not { IsWasteful: true }; round++)
             {
                 var received = behind.CountFrom(leader);
                 if (c.Drive(leader, peers, until, elections, round == 0 ? peersAfter : 0))
