@@ -99,6 +99,23 @@ public sealed class SeededSchedulerTests
     }
 
     [Test]
+    public void A_thread_that_has_left_a_signal_to_another_can_still_be_woken([Range(1UL, 8UL)] ulong seed)
+    {
+        Run("""
+            lock = threading.Lock(); lock.acquire()
+            threading.Thread(target=lambda: (lock.acquire(), note('woken'))).start()
+            signal.signal(signal.SIGTERM, lambda *_: lock.release())
+            signals, wakeup = os.pipe(); os.set_blocking(wakeup, False); signal.set_wakeup_fd(wakeup)
+            while True: os.read(signals, 1)
+            """, seed);
+
+        Signal.Terminate.SendTo(ProgramId);
+        _keeper!.Advance(0, Hang.Limit);
+
+        Assert.That(Notes(), Is.EqualTo(["woken"]));
+    }
+
+    [Test]
     public void A_script_finishes_all_its_children_within_one_step() =>
         Assert.That(Run("os.system('for i in $(seq 60); do x=$(echo $(/bin/true) | cat); done'); note('done')"), Is.EqualTo(["done"]));
 

@@ -105,7 +105,10 @@ static int waits_for_file(struct thread *t, registers *r) {
 
 /* --- Futexes --- */
 
-static int waits_for_futex(const struct thread *t) { return t->turn == BLOCKED_AT_CALL && t->blocked.on == FUTEX && !t->blocked.wake; }
+/* An interrupted thread still waits, because another one may take the signal first. */
+static int waits_for_futex(const struct thread *t) {
+    return t->turn == BLOCKED_AT_CALL && t->blocked.on == FUTEX && (t->blocked.wake == STAYS_BLOCKED || t->blocked.wake == INTERRUPTED);
+}
 
 static int has_changed(const struct thread *t, const registers *wait) {
     int word;
