@@ -280,8 +280,11 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         _held.Where(burst => burst.From == node).GroupBy(burst => burst.Connection)
             .Any(same => same.Sum(each => each.Bytes) > _bufferBytes);
 
-    public RoleReport? AskRole(string node) =>
-        _nodes[node].IsUp && !(_system.HasNoStatusWithoutLeader && _nodes[node].Replica.Leader is null) ? _nodes[node].Report : null;
+    public RoleReport? AskRole(string node)
+    {
+        var needsLeader = _system.HasNoStatusWithoutLeader || (_system.HasNoStatusAfterPowerCut && _nodes[node].HasLostPower);
+        return _nodes[node].IsUp && !(needsLeader && _nodes[node].Replica.Leader is null) ? _nodes[node].Report : null;
+    }
 
     public IReadOnlyList<Value>? ReadLocally(string node, IReadOnlyList<string> keys) => _system.LocalRead is not { } read ? null
         : [.. keys.Select(key => read(_nodes[node].State.Read(key, _nodes[node].Replica.AppliedValue(key))))

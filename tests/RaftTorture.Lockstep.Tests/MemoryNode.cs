@@ -29,7 +29,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     private readonly HashSet<string> _failedPeers = [];
     private readonly Dictionary<(string Peer, Term Term), int> _failedCalls = [];
     private readonly List<(Request Read, Request Earlier)> _joinedReads = [];
-    private int _droppedProposals;
+    private int _droppedProposals, _ignoredCandidates;
     private bool _hasLostConnectionInFsync, _awaitsReadIndex;
     private long? _earlyReadMs;
     private LinkHealth _links = new(members.Length);
@@ -304,6 +304,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         if (system.RestoresOldSnapshots && message is Message.InstallSnapshot old && old.Snapshot.Index < Replica.AppliedIndex)
             _lostEntries = Replica.AppliedIndex.Value - old.Snapshot.Index.Value;
         isRefused |= system.SkipsElectionsAfterPowerCut && HasLostPower && message is Message.RequestVote or Message.VoteReply;
+        isRefused |= HasLostPower && message is Message.RequestVote && _ignoredCandidates++ < system.IgnoresCandidatesAfterPowerCut;
         isRefused |= message is Message.InstallSnapshot && _busyInTerm == message.Term;
         isRefused |= message is Message.InstallSnapshot chunk && chunk.Offset > system.MaxSnapshotBytes
             && NowMs - (_limitedSinceMs ??= NowMs) < system.SnapshotLimitMs;

@@ -93,6 +93,9 @@ internal sealed record MemorySystem(string Name)
     /// <summary>After a power cut, a node ignores its peers and starts no election for this long.</summary>
     public int WaitsAfterPowerCutMs { get; init; }
 
+    /// <summary>How many vote requests a node ignores after a power cut, as NATS does until it has restarted the stream's group.</summary>
+    public int IgnoresCandidatesAfterPowerCut { get; init; }
+
     /// <summary>A node ignores candidates for this long after it has granted a vote.</summary>
     public int QuietAfterVoteMs { get; init; }
 
@@ -119,6 +122,9 @@ internal sealed record MemorySystem(string Name)
 
     /// <summary>A node gives its status only while it knows a leader.</summary>
     public bool HasNoStatusWithoutLeader { get; init; }
+
+    /// <summary>Like <see cref="HasNoStatusWithoutLeader"/>, but only for a node that has lost power, as in etcd.</summary>
+    public bool HasNoStatusAfterPowerCut { get; init; }
 
     /// <summary>What a node returns for a local read, given the value that it has applied; null if it has no local reads.</summary>
     public Func<string?, string?>? LocalRead { get; init; }

@@ -125,6 +125,25 @@ internal sealed class RuleTableTests
     }
 
     [Test]
+    public void A_voter_that_has_forgotten_its_term_does_not_pass_by_ignoring_the_request()
+    {
+        var (rule, sound) = (Rule.Find("durable-vote")!, Plain with { IgnoresCandidatesAfterPowerCut = 1 });
+
+        var states = WithoutAssertions(() => StatesOf(rule, sound.With("E02"), sound));
+
+        Assert.That(states, Has.None.EqualTo(RuleState.Held).And.Some.EqualTo(RuleState.NotTested));
+        Assert.That(StatesOf(rule, sound, sound).Max(), Is.EqualTo(RuleState.Held));
+    }
+
+    [Test]
+    public void A_voter_that_gives_no_status_after_its_restart_can_pass()
+    {
+        var silent = Plain with { HasNoStatusAfterPowerCut = true };
+
+        Assert.That(StatesOf(Rule.Find("durable-vote")!, silent, Plain), Is.All.EqualTo(RuleState.Held));
+    }
+
+    [Test]
     public void A_connection_handshake_is_not_mistaken_for_the_delayed_AppendEntries()
     {
         var greets = Plain with { GreetingBytes = 1500 };
@@ -407,16 +426,10 @@ internal sealed class RuleTableTests
         var (rule, sound) = (Rule.Find(name)!, Plain with { StatusGaugeMs = gaugeMs });
         var broken = Bugs.First(each => each.Rule == name).Plant(sound);
 
-        Assert.That(WithoutAssertions(() => StatesOf(broken)), Has.None.EqualTo(RuleState.Held).And.Some.EqualTo(RuleState.Broken));
-        Assert.That(StatesOf(sound).Max(), Is.EqualTo(RuleState.Held));
+        var states = WithoutAssertions(() => StatesOf(rule, broken, sound));
 
-        List<RuleState> StatesOf(MemorySystem system) =>
-        [
-            .. from seed in Enumerable.Range(0, 30)
-               let cluster = new MemoryCluster(system, 3, (ulong)seed)
-               let plan = new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"], LivenessSeconds = 1, Trial = seed * rule.Variants }
-               select RuleOutcome.From(cluster.Run(new RuleTrial(rule, plan, cluster, sound.Measure())), rule).State,
-        ];
+        Assert.That(states, Has.None.EqualTo(RuleState.Held).And.Some.EqualTo(RuleState.Broken));
+        Assert.That(StatesOf(rule, sound, sound).Max(), Is.EqualTo(RuleState.Held));
     }
 
     [TestCase(0, RuleState.NotTested, "did not become a candidate")]
@@ -523,4 +536,13 @@ internal sealed class RuleTableTests
         Assert.That(search.Ledger.IsDecided(rule.Name), Is.EqualTo(outcome.State is RuleState.Held or RuleState.Broken), $"{outcome}");
         return outcome;
     }
+
+    /// <summary>The results of 30 attempts at a rule's first case, with the calibration of the sound system.</summary>
+    private static List<RuleState> StatesOf(Rule rule, MemorySystem system, MemorySystem sound) =>
+    [
+        .. from seed in Enumerable.Range(0, 30)
+           let cluster = new MemoryCluster(system, 3, (ulong)seed)
+           let plan = new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"], LivenessSeconds = 1, Trial = seed * rule.Variants }
+           select RuleOutcome.From(cluster.Run(new RuleTrial(rule, plan, cluster, sound.Measure())), rule).State,
+    ];
 }

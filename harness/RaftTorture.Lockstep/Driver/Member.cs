@@ -27,6 +27,9 @@ internal sealed class Member(string name, Action<Member> askRole)
 
     public bool IsStatusStale { get; set; } = true;
 
+    /// <summary>Whether it answered the last request for its status. If not, <see cref="LastStatus"/> is an older one.</summary>
+    public bool HasAnsweredStatus { get; set; }
+
     /// <summary>
     /// Whether its term has changed while it claimed to lead, and it has acknowledged no write since. A status that names the last known
     /// leader does that when a leader is deposed.

@@ -27,7 +27,9 @@ internal sealed class StatusReader(Conductor c)
             node.LastStatus = node.LastStatus with { Leads = false };
         if (!c.Abilities.ReportsLeader || node.IsWiped || isDown || c.IsBootstrapping)
             return;
-        if (c.StatusLag.Ask(node) is not { } report)
+        var report = c.StatusLag.Ask(node);
+        node.HasAnsweredStatus = report is not null;
+        if (report is null)
         {
             ForgetRole(node);
             return;

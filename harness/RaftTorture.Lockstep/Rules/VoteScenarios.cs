@@ -469,7 +469,10 @@ internal static class VoteScenarios
             c.Exchange(candidate, [voter], rounds: DrainRounds);
         var isInTime = !c.StatusLag.IsAwaited || (answered() > 0 && candidate.Term == term);
         c.Drive(candidate, [voter], () => candidate.Leads || candidate.Term > term, elections: 0.3); // This ends before a retry.
-        var (isAsked, isAnswered) = (asked() > 0 && voter.Term <= term && (isInTime || candidate.Term == term), answered() > 0);
+
+        // A voter that refuses because of its vote is in that term. The bytes of one in an older term may be from another Raft group.
+        var mayBeInTerm = voter.Term == term || (voter.Term < term && !voter.HasAnsweredStatus);
+        var (isAsked, isAnswered) = (asked() > 0 && mayBeInTerm && (isInTime || candidate.Term == term), answered() > 0);
         var hasVoterCampaigned = voter.Term > term; // A longer wait would only make that more likely.
         if (WinsItsTerm(c, candidate, term))
             return true;
