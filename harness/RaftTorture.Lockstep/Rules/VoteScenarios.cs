@@ -42,7 +42,7 @@ internal static class VoteScenarios
             trial.Restart(voter, spared is null ? PowerTail.Lost : PowerTail.Metadata);
         if (race is Race.HoldPreVote or Race.HoldPreVoteAndRedial)
             c.Network.Lose([voter], [second]); // Its old heartbeats would make the second candidate step down.
-        if (AskInSameTerm(trial, second, voter, race, preVotes, first.Term, "the restarted "))
+        if (AskInSameTerm(trial, second, voter, race, preVotes, first.Term, "the restarted ", hasRestarted: true))
             ShowWin(c, first, voter);
     }
 
@@ -73,7 +73,7 @@ internal static class VoteScenarios
 
         // A node that has led may have a longer log, and then refuses the rival in every term.
         var title = restarts ? "the restarted candidate " : "the candidate ";
-        var hasWon = AskInSameTerm(trial, rival, first, race, preVotes, term, title, hasControl: !wins);
+        var hasWon = AskInSameTerm(trial, rival, first, race, preVotes, term, title, hasControl: !wins, hasRestarted: restarts);
         if (hasWon && !restarts)
         {
             c.AddToTimeline($"{first} votes for it. Then the vote of {voter} arrives.");
@@ -437,7 +437,7 @@ internal static class VoteScenarios
     /// <returns>Whether the candidate has won that term.</returns>
     private static bool AskInSameTerm(
         RuleRun trial, Member candidate, Member voter, Race race, Burst[]? preVotes, long term, string title = "",
-        bool hasControl = true)
+        bool hasControl = true, bool hasRestarted = false)
     {
         var (c, sinceNs) = (trial.Conductor, voter.TickedNs);
         Prepare(c, candidate, voter, term, sinceNs, isCandidate: race == Race.BothFirst);
@@ -470,8 +470,8 @@ internal static class VoteScenarios
         var isInTime = !c.StatusLag.IsAwaited || (answered() > 0 && candidate.Term == term);
         c.Drive(candidate, [voter], () => candidate.Leads || candidate.Term > term, elections: 0.3); // This ends before a retry.
 
-        // A voter that refuses because of its vote is in that term. The bytes of one in an older term may be from another Raft group.
-        var mayBeInTerm = voter.Term == term || (voter.Term < term && !voter.HasAnsweredStatus);
+        // A restarted voter that kept its vote is in that term. The bytes of one in an older term may be from another Raft group.
+        var mayBeInTerm = voter.Term == term || (voter.Term < term && !(hasRestarted && voter.HasAnsweredStatus));
         var (isAsked, isAnswered) = (asked() > 0 && mayBeInTerm && (isInTime || candidate.Term == term), answered() > 0);
         var hasVoterCampaigned = voter.Term > term; // A longer wait would only make that more likely.
         if (WinsItsTerm(c, candidate, term))
